@@ -2,6 +2,7 @@ package api
 
 import (
 	"net/http/httptest"
+	"strings"
 	"testing"
 
 	"github.com/getkin/kin-openapi/openapi3"
@@ -70,6 +71,39 @@ func TestOperationsAreDescribed(t *testing.T) {
 		for method, op := range item.Operations() {
 			if op.Summary == "" || op.Description == "" || len(op.Tags) != 1 || doc.Tags.Get(op.Tags[0]) == nil {
 				t.Errorf("%s %s has the summary %q, the description %q and the tags %q", method, path, op.Summary, op.Description, op.Tags)
+			}
+		}
+	}
+}
+
+// Generators such as openapi-python-client name an inline object after its schema and field, and skip bodies that have only wildcard types.
+func TestDocumentSuitsGenerators(t *testing.T) {
+	doc, err := openapi3.NewLoader().LoadFromData(openAPI)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, schema := range doc.Components.Schemas {
+		for field, property := range schema.Value.Properties {
+			inline := property.Ref == "" && property.Value.Type.Is("object") && property.Value.Title == ""
+			for other := range doc.Components.Schemas {
+				if inline && strings.EqualFold(other, name+strings.ReplaceAll(field, "_", "")) {
+					t.Errorf("%s.%s needs a title, because there is a schema %s", name, field, other)
+				}
+			}
+		}
+	}
+	check := func(operation string, content openapi3.Content) {
+		if (content["*/*"] != nil || content["image/*"] != nil) && content["application/octet-stream"] == nil {
+			t.Errorf("%s has a body without a plain media type", operation)
+		}
+	}
+	for _, path := range doc.Paths.Map() {
+		for _, op := range path.Operations() {
+			if op.RequestBody != nil {
+				check(op.OperationID, op.RequestBody.Value.Content)
+			}
+			for _, response := range op.Responses.Map() {
+				check(op.OperationID, response.Value.Content)
 			}
 		}
 	}

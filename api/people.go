@@ -33,6 +33,7 @@ type person struct {
 	Unknown  bool              `json:"unknown,omitempty"`
 	Disabled bool              `json:"disabled,omitempty"`
 	Guest    bool              `json:"guest,omitempty"`
+	Bot      bool              `json:"bot,omitempty"`
 }
 
 func personOf(u chat.UserID, stored []byte) (person, error) {
@@ -53,7 +54,7 @@ func personOf(u chat.UserID, stored []byte) (person, error) {
 func (s *Server) personFor(viewer *auth.Principal, u chat.UserID, card account.Card) (person, error) {
 	p, err := personOf(u, card.Profile)
 	p.Address, p.Disabled, p.Data, p.Status = card.Address, card.Disabled, card.Data, card.Status.At(s.deps.Clock.Now())
-	p.Guest = card.Guest
+	p.Guest, p.Bot = card.Guest, card.Bot || chat.WebhookDisplayName(u) != ""
 	p.Unknown = !card.Known && p.Name == "" && u != viewer.User && !viewer.Guest && s.deps.Accounts.MayTellUnknown(viewer.User, u)
 	return p, err
 }
@@ -149,10 +150,11 @@ func (s *Server) findMembers(c *call) error {
 		Invited  bool        `json:"invited,omitempty"`
 		Disabled bool        `json:"disabled,omitempty"`
 		Guest    bool        `json:"guest,omitempty"`
+		Bot      bool        `json:"bot,omitempty"`
 	}
 	list := make([]member, 0, len(page.Members))
 	for _, m := range page.Members {
-		list = append(list, member{m.User, m.Role.String(), m.Name, m.Invited, m.Status == user.StatusRevoked, m.Status == user.StatusGuest})
+		list = append(list, member{m.User, m.Role.String(), m.Name, m.Invited, m.Status == user.StatusRevoked, m.Status == user.StatusGuest, m.Bot})
 	}
 	body := map[string]any{"members": list, "matches": page.Matches, "member_count": page.Count}
 	if page.Next != "" {

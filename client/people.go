@@ -30,6 +30,8 @@ type Profile struct {
 	Disabled bool `json:"disabled"`
 	// Guest is true if the user can use only the conversations that they were added to.
 	Guest bool `json:"guest"`
+	// Bot is true for a bot account and for an incoming webhook. It requires the server feature "bots".
+	Bot bool `json:"bot,omitempty"`
 	// Status is the user's custom status. It is the zero value if the user has none, or if it has expired.
 	Status chat.CustomStatus `json:"status,omitzero"`
 }

@@ -3,6 +3,7 @@ package wire
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -43,27 +44,59 @@ func (f *FeedFilter) DataMatcher() (func(chat.Data) bool, error) {
 	if len(fields) == 0 {
 		return nil, nil
 	}
-	accepted := make(map[string][]any, len(fields))
-	for name, value := range fields {
-		values, isList := value.([]any)
-		if !isList {
-			values = []any{value}
-		}
-		if len(values) == 0 || slices.ContainsFunc(values, isComposite) {
-			return nil, invalid(fmt.Sprintf("the filter for the data field %.64q must be a string, number, boolean or null, or a non-empty list of those", name))
-		}
-		accepted[name] = values
+	if err := checkConditions(fields); err != nil {
+		return nil, err
 	}
 	return func(data chat.Data) bool {
 		var stored map[string]any
 		_ = data.Decode(&stored) // stored data is a valid object, and a number that is out of range does not affect the other fields
-		for name, values := range accepted {
-			if isComposite(stored[name]) || !slices.Contains(values, stored[name]) {
+		return meets(stored, fields)
+	}, nil
+}
+
+// Nested reports whether the filter has a condition on a field of a nested object, which requires the server feature "nested_filters".
+func (f *FeedFilter) Nested() bool {
+	var fields map[string]any
+	_ = f.Data.Decode(&fields) // Check reports invalid data
+	return slices.ContainsFunc(slices.Collect(maps.Values(fields)), func(value any) bool {
+		_, isObject := value.(map[string]any)
+		return isObject
+	})
+}
+
+func checkConditions(fields map[string]any) error {
+	for name, value := range fields {
+		if nested, _ := value.(map[string]any); len(nested) > 0 {
+			if err := checkConditions(nested); err != nil {
+				return err
+			}
+		} else if values := accepted(value); len(values) == 0 || slices.ContainsFunc(values, isComposite) {
+			return invalid(fmt.Sprintf(
+				"the filter for the data field %.64q must be a string, number, boolean or null, a non-empty list of those, or an object with such fields", name))
+		}
+	}
+	return nil
+}
+
+// meets reports whether an object meets the conditions. A value that is not an object counts as an object without fields.
+func meets(stored, conditions map[string]any) bool {
+	for name, condition := range conditions {
+		if nested, isObject := condition.(map[string]any); isObject {
+			if inner, _ := stored[name].(map[string]any); !meets(inner, nested) {
 				return false
 			}
+		} else if isComposite(stored[name]) || !slices.Contains(accepted(condition), stored[name]) {
+			return false
 		}
-		return true
-	}, nil
+	}
+	return true
+}
+
+func accepted(condition any) []any {
+	if values, isList := condition.([]any); isList {
+		return values
+	}
+	return []any{condition}
 }
 
 func isComposite(value any) bool {

@@ -819,7 +819,7 @@ type Source struct {
 type FeedFilter struct {
 	Unread bool          // If true, selects conversations that have unread messages or threads, or are marked as unread.
 	Kind   chat.Kind     // Selects conversations of this kind.
-	Data   chat.Data     // The required values of top-level custom data fields. A list accepts any of its values, and null matches a missing field.
+	Data   chat.Data     // The required values of custom data fields. A list accepts any of its values, null matches a missing field, and an object has nested fields.
 	Convs  []chat.ConvID // Selects the conversations with these IDs.
 }
 

@@ -83,21 +83,35 @@ func (c *Client) DeleteConversation(ctx context.Context, conv chat.ConvID) (chat
 // ListedConversation is an item of [Client.Conversations].
 type ListedConversation struct {
 	Conv   chat.ConvID `json:"conv"`
-	Kind   string      `json:"kind"`   // direct, group or channel
-	Head   chat.Seq    `json:"head"`   // the latest sequence number
-	MsgNo  chat.MsgNo  `json:"msg_no"` // the number of messages that have been sent
-	TimeMS int64       `json:"time"`   // the time of the latest entry, in Unix milliseconds
+	Kind   string      `json:"kind"`           // direct, group or channel
+	Head   chat.Seq    `json:"head"`           // the latest sequence number
+	MsgNo  chat.MsgNo  `json:"msg_no"`         // the number of messages that have been sent
+	TimeMS int64       `json:"time"`           // the time of the latest entry, in Unix milliseconds
+	Data   chat.Data   `json:"data,omitempty"` // the custom data; requires feature level 8
 }
 
 // Conversations yields every conversation of the cluster, in no particular order. It stops after the first error.
 func (c *Client) Conversations(ctx context.Context) iter.Seq2[ListedConversation, error] {
+	return c.FilterConversations(ctx, "")
+}
+
+// FilterConversations is like [Client.Conversations], but yields only those whose custom data meets a condition, as in [wire.FeedFilter].
+// It requires feature level 8.
+func (c *Client) FilterConversations(ctx context.Context, data chat.Data) iter.Seq2[ListedConversation, error] {
 	return eachListed("", func(query url.Values) ([]ListedConversation, string, error) {
 		var page struct {
 			Conversations []ListedConversation
 			Page          string
+			Filtered      bool
 		}
 		query.Del("q")
+		if data != "" {
+			query.Set("data", string(data))
+		}
 		err := c.Do(ctx, Request{Path: "/v1/admin/conversations", Query: query, AsApp: true}, &page)
+		if err == nil && data != "" && !page.Filtered {
+			return nil, "", invalid("the server cannot filter all conversations; upgrade it to feature level 8")
+		}
 		return page.Conversations, page.Page, err
 	})
 }

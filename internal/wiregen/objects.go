@@ -224,7 +224,8 @@ var feedRow = declared("FeedRow", "is one conversation in a user's conversation 
 var feedFilter = declared("FeedFilter", "selects the conversations of a list that meet all of the given conditions.",
 	optional("unread", boolean, "If true, selects conversations that have unread messages or threads, or are marked as unread."),
 	optional("kind", convKind, "Selects conversations of this kind."),
-	optional("data", customData, "The required values of top-level custom data fields. A list accepts any of its values, and null matches a missing field."),
+	optional("data", customData,
+		"The required values of custom data fields. A list accepts any of its values, null matches a missing field, and an object has nested fields."),
 	optional("convs", list(convID, limit("FeedConvsMax")).with("minItems", 1).keepEmpty(), "Selects the conversations with these IDs."),
 ).refuseUnknown()
 

@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"context"
 	"encoding/hex"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/service/session"
@@ -49,12 +51,14 @@ type ListedConversation struct {
 	Head  chat.Seq    `json:"head"`
 	MsgNo chat.MsgNo  `json:"msg_no"`
 	Time  int64       `json:"time"` // time of the latest entry
+	Data  chat.Data   `json:"data,omitempty"`
 }
 
 // ConversationsAnswer is one page of all conversations.
 type ConversationsAnswer struct {
 	Conversations []ListedConversation `json:"conversations"`
-	Page          string               `json:"page,omitempty"` // the cursor of the next page
+	Page          string               `json:"page,omitempty"`     // the cursor of the next page
+	Filtered      bool                 `json:"filtered,omitempty"` // tells clients that the filter was applied; releases up to 0.7.0 ignore it
 }
 
 const conversationsDefault = 100
@@ -74,6 +78,12 @@ func (a *admin) conversations(r *http.Request) (any, error) {
 	if q.After, err = placeCursor(r, op, "page"); err != nil {
 		return nil, err
 	}
+	q.WithData, q.Filter = a.Router.Level() >= fsm.Level8, chat.Data(params.Get("data"))
+	if q.Filter != "" {
+		if err := cmp.Or(a.Router.Level().Require(fsm.Level8, op, "filtering all conversations"), (&wire.FeedFilter{Data: q.Filter}).Check()); err != nil {
+			return nil, err
+		}
+	}
 	ctx, cancel := context.WithTimeout(r.Context(), moveTimeout)
 	defer cancel()
 	parts, err := router.AskAll(ctx, a.Router, q, moveTimeout)
@@ -81,9 +91,9 @@ func (a *admin) conversations(r *http.Request) (any, error) {
 		return nil, err
 	}
 	page := q.Merge(parts)
-	answer := ConversationsAnswer{Conversations: []ListedConversation{}, Page: hex.EncodeToString([]byte(page.Next))}
+	answer := ConversationsAnswer{Conversations: []ListedConversation{}, Page: hex.EncodeToString([]byte(page.Next)), Filtered: q.Filter != ""}
 	for _, c := range page.List {
-		answer.Conversations = append(answer.Conversations, ListedConversation{c.Conv, wire.KindName(c.Kind), c.Seq, c.MsgNo, c.TimeMS})
+		answer.Conversations = append(answer.Conversations, ListedConversation{c.Conv, wire.KindName(c.Kind), c.Seq, c.MsgNo, c.TimeMS, c.Data})
 	}
 	return answer, nil
 }

@@ -24,6 +24,7 @@ type Card struct {
 	Known    bool              // the user has an account or a profile
 	Disabled bool              // the user has been disabled or deleted
 	Guest    bool              // the user is an enabled guest
+	Bot      bool
 }
 
 // Card returns a user's card in at most one round trip. Unlike [Directory.Cards], it works below feature level 3, and reads the viewer's
@@ -76,13 +77,13 @@ func (s *Directory) readCard(ctx context.Context, u chat.UserID) (Card, error) {
 	}
 	card := cards[0]
 	card.Profile, card.Known, card.Disabled = profile, account.Exists || len(profile) > 0, account.Status() == user.StatusRevoked
-	card.Guest = account.Status() == user.StatusGuest
+	card.Guest, card.Bot = account.Status() == user.StatusGuest, account.Flags&user.Bot != 0
 	return card, nil
 }
 
 func (s *Directory) readCards(ctx context.Context, users []chat.UserID) ([]Card, error) {
 	var profiles map[chat.UserID][]byte
-	var standings map[chat.UserID]user.Status
+	var standings map[chat.UserID]user.PublicStatus
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() (err error) { profiles, err = s.Profiles(ctx, users); return err })
 	group.Go(func() (err error) { standings, err = s.Standings(ctx, users); return err })
@@ -93,7 +94,8 @@ func (s *Directory) readCards(ctx context.Context, users []chat.UserID) ([]Card,
 	for i, u := range users {
 		profile, known := profiles[u]
 		cards[i].Profile, cards[i].Known = bytes.Clone(profile), known // a slice would retain the whole response
-		cards[i].Disabled, cards[i].Guest = standings[u] == user.StatusRevoked, standings[u] == user.StatusGuest
+		standing := standings[u]
+		cards[i].Disabled, cards[i].Guest, cards[i].Bot = standing.Status == user.StatusRevoked, standing.Status == user.StatusGuest, standing.Bot
 	}
 	return cards, nil
 }

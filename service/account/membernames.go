@@ -44,7 +44,7 @@ func (s *Directory) fillNames(ctx context.Context, members []Member) error {
 		if m := &members[i]; m.key == "" {
 			var profile struct{ Name string }
 			stored, known := profiles[m.User]
-			m.Invited, m.Status = !known && s.registrable(m.User), standings[m.User]
+			m.Invited, m.PublicStatus = !known && s.registrable(m.User), standings[m.User]
 			_ = json.Unmarshal(stored, &profile) // a user without a profile is listed by ID
 			m.Name = chat.CleanName(profile.Name)
 			m.key = searchtext.Fold(strings.TrimSpace(m.Name + " " + string(m.User)))
@@ -57,7 +57,7 @@ func (s *Directory) fillNames(ctx context.Context, members []Member) error {
 }
 
 // readNames returns the results of [Directory.Profiles] and [Directory.Standings] in one round trip.
-func (s *Directory) readNames(ctx context.Context, users []chat.UserID) (map[chat.UserID][]byte, map[chat.UserID]user.Status, error) {
+func (s *Directory) readNames(ctx context.Context, users []chat.UserID) (map[chat.UserID][]byte, map[chat.UserID]user.PublicStatus, error) {
 	group, ctx := errgroup.WithContext(ctx)
 	profiles, standings := readInChunks(ctx, group, users, s.Profiles), readInChunks(ctx, group, users, s.Standings)
 	return profiles, standings, group.Wait()
@@ -100,7 +100,7 @@ func (c *nameCache) fill(members []Member, now time.Time) {
 	c.expire(now)
 	for i := range members {
 		known := c.known[members[i].User]
-		members[i].Name, members[i].Invited, members[i].Status, members[i].key = known.Name, known.Invited, known.Status, known.key
+		members[i].Name, members[i].Invited, members[i].PublicStatus, members[i].key = known.Name, known.Invited, known.PublicStatus, known.key
 	}
 }
 

@@ -28,7 +28,7 @@ type Member struct {
 	Name string
 	// Invited is true if no one has registered this user name yet. A user who registers the name later does not become a member.
 	Invited bool
-	Status  user.Status
+	user.PublicStatus
 
 	key string // the normalized text for searching and sorting
 }

@@ -42,26 +42,27 @@ func (s *Directory) profiles(ctx context.Context, m *shard.Map, users []chat.Use
 	return all, nil
 }
 
-// Standings returns whether each user is a member, is a guest, or has been disabled or deleted.
-func (s *Directory) Standings(ctx context.Context, users []chat.UserID) (map[chat.UserID]user.Status, error) {
+// Standings returns whether each user is a member, is a guest, or has been disabled or deleted, and whether they are a bot.
+func (s *Directory) Standings(ctx context.Context, users []chat.UserID) (map[chat.UserID]user.PublicStatus, error) {
 	query := func(some []chat.UserID) user.LiveQuery {
-		q := user.LiveQuery{Guests: s.deps.Store.Level() >= fsm.Level6}
+		level := s.deps.Store.Level()
+		q := user.LiveQuery{Guests: level >= fsm.Level6, Bots: level >= fsm.Level8}
 		for _, u := range some {
 			q.Sessions = append(q.Sessions, user.SessionID{User: u})
 		}
 		return q
 	}
-	return router.WithStableMap(s.deps.Store, func(m *shard.Map) (map[chat.UserID]user.Status, error) {
+	return router.WithStableMap(s.deps.Store, func(m *shard.Map) (map[chat.UserID]user.PublicStatus, error) {
 		parts, batches, err := batchByGroup(m, users, user.ListMax, func(some []chat.UserID) ([]byte, error) { return query(some).Request() })
 		if err == nil {
 			err = router.ReadAll(ctx, s.deps.Store, parts, proposeWait)
 		}
-		all := make(map[chat.UserID]user.Status, len(users))
+		all := make(map[chat.UserID]user.PublicStatus, len(users))
 		for i := 0; err == nil && i < len(parts); i++ {
-			var statuses []user.Status
-			statuses, err = query(batches[i]).Decode(parts[i].Answer)
-			for j, status := range statuses {
-				all[batches[i][j]] = status
+			var standings []user.PublicStatus
+			standings, err = query(batches[i]).PublicStatuses(parts[i].Answer)
+			for j, standing := range standings {
+				all[batches[i][j]] = standing
 			}
 		}
 		return all, err
@@ -72,8 +73,8 @@ func (s *Directory) Standings(ctx context.Context, users []chat.UserID) (map[cha
 func (s *Directory) Disabled(ctx context.Context, users []chat.UserID) (map[chat.UserID]bool, error) {
 	standings, err := s.Standings(ctx, users)
 	disabled := make(map[chat.UserID]bool)
-	for u, status := range standings {
-		if status == user.StatusRevoked {
+	for u, standing := range standings {
+		if standing.Status == user.StatusRevoked {
 			disabled[u] = true
 		}
 	}

@@ -74,6 +74,8 @@ var capabilities = withPermissions([]capability{
 	{"user_groups", fsm.Level7, nil},
 	{"search_public", fsm.Level7, nil},
 	{"sso_linking", fsm.Level8, nil},
+	{"nested_filters", fsm.Level8, nil},
+	{"bots", fsm.Level8, nil},
 })
 
 // withPermissions appends the features that only [chat.PermissionFields] declares.

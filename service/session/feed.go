@@ -86,6 +86,9 @@ func checkFeedFilter(b Backend, req *wire.FeedRequest) error {
 	if req.Filter == nil {
 		return nil
 	}
+	if req.Filter.Nested() {
+		return b.Level().Require(fsm.Level8, "feed", "filtering by nested custom data")
+	}
 	return b.Level().Require(fsm.Level7, "feed", "filtering the conversation list")
 }
 

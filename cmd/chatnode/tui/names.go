@@ -84,13 +84,13 @@ func (n *Names) Read(ctx context.Context) bool {
 	defer cancel()
 	profiles, _ := n.client.Profiles(ctx, wanted...)
 	for _, p := range profiles {
-		n.set(p.User, p.Name, p.Address)
+		n.set(p.User, p.Name, p.Address, p.Bot)
 	}
 	return len(profiles) > 0
 }
 
 // set caches a user's profile and returns the label to display.
-func (n *Names) set(u chat.UserID, name, address string) string {
+func (n *Names) set(u chat.UserID, name, address string, bot bool) string {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	label := humanize.Printable(string(u))
@@ -105,6 +105,9 @@ func (n *Names) set(u chat.UserID, name, address string) string {
 			}
 		}
 		label = Name(truncate(name, nameCells)) + " (" + handle + ")"
+	}
+	if bot && chat.WebhookDisplayName(u) == "" { // the name of a webhook already says so
+		label += " [bot]"
 	}
 	n.labels[u], n.asked[u] = label, time.Now()
 	return label
@@ -174,7 +177,7 @@ func (m *model) findPeople() tea.Cmd {
 		msg := foundMsg{text: text}
 		for _, p := range found.People {
 			if p.User != m.me {
-				msg.rows = append(msg.rows, row{conv: m.direct(p.User), to: p.User, title: m.names.set(p.User, p.Name, p.Address)})
+				msg.rows = append(msg.rows, row{conv: m.direct(p.User), to: p.User, title: m.names.set(p.User, p.Name, p.Address, p.Bot)})
 			}
 		}
 		return msg

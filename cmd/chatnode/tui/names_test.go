@@ -22,7 +22,7 @@ func TestNamesTellPeopleApart(t *testing.T) {
 		{other, "Ann\x1b Berg", "ann.berg2@example.org", "Ann Berg (ann.berg2@example.org)"},
 		{mimic, "Ann Berg", "", "Ann Berg (" + mimic + ")"},
 	} {
-		n.set(tt.user, tt.name, tt.address)
+		n.set(tt.user, tt.name, tt.address, false)
 		if got := n.Of(tt.user); got != tt.want {
 			t.Errorf("%s is shown as %q, want %q", tt.user, got, tt.want)
 		}

@@ -15,6 +15,7 @@ import (
 const (
 	ConversationsMax = 500
 	headsScannedMax  = 10_000
+	pageDataBytesMax = 256 << 10
 )
 
 // ConversationsQuery asks a Raft group for a page of all its conversations, except deleted ones and key logs. They are sorted by their key
@@ -22,6 +23,9 @@ const (
 type ConversationsQuery struct {
 	After string // the place after which the page starts; "" for the first page
 	Limit int
+
+	WithData bool      // also return the custom data; requires peer protocol version 8
+	Filter   chat.Data // only with WithData: the condition on that data, as in [wire.FeedFilter]
 }
 
 // Overview is one conversation in a [Conversations] page.
@@ -29,6 +33,7 @@ type Overview struct {
 	Conv chat.ConvID
 	Kind chat.Kind
 	rows.HeadInfo
+	Data chat.Data
 
 	Source string // only in the response to an [ImportsQuery]
 }
@@ -42,6 +47,9 @@ type Conversations struct {
 func (q *ConversationsQuery) walk(c *flat.Codec) {
 	flat.Str8(c, &q.After)
 	flat.Count(c, &q.Limit, ConversationsMax)
+	if q.WithData = c.More(q.WithData); q.WithData {
+		flat.Str(c, (*string)(&q.Filter), wire.FeedDataBytesMax)
+	}
 }
 
 func (p *Conversations) walk(c *flat.Codec) {
@@ -54,11 +62,20 @@ func (p *Conversations) walk(c *flat.Codec) {
 		flat.Uint(c, &l.TimeMS)
 	}
 	flat.Str8(c, &p.Next)
+	if c.More(slices.ContainsFunc(p.List, func(l Overview) bool { return l.Data != "" })) {
+		for i := range p.List {
+			flat.Str(c, (*string)(&p.List[i].Data), chat.DataBytesMax)
+		}
+	}
 }
 
 // Request encodes the query.
 func (q ConversationsQuery) Request() ([]byte, error) {
-	return request(fsm.ReadHeader{Kind: fsm.QueryConversations, Level: wire.Leader}, q.walk)
+	h := fsm.ReadHeader{Kind: fsm.QueryConversations, Level: wire.Leader}
+	if q.WithData {
+		h.Wire = uint8(fsm.Level8)
+	}
+	return request(h, q.walk)
 }
 
 // Decode decodes the response.
@@ -128,18 +145,34 @@ func answerConversations(dst []byte, r fsm.Reader, group uint32, req []byte) ([]
 	if !flat.Decode(req, q.walk) {
 		return dst, fsm.ErrRead()
 	}
-	heads, next, err := headsAfter(r, group, q.After, q.Limit, false)
+	matches, err := (&wire.FeedFilter{Data: q.Filter}).DataMatcher()
 	if err != nil {
 		return dst, err
 	}
-	page := Conversations{Next: next}
-	for _, h := range heads {
+	examined := q.Limit
+	if matches != nil {
+		examined = FilterReadsMax
+	}
+	heads, next, err := headsAfter(r, group, q.After, examined, false)
+	if err != nil {
+		return dst, err
+	}
+	page, dataBytes := Conversations{Next: next}, 0
+	for i, h := range heads {
+		if len(page.List) == q.Limit || dataBytes > pageDataBytesMax {
+			page.Next = heads[max(i-1, 0)].place
+			break
+		}
 		row, err := rows.ConvAt(r, rows.PrefixAt(group, []byte(h.place)))
 		if err != nil {
 			return dst, err
 		}
-		if chat.KeyLogUser(row.ID) == "" {
-			page.List = append(page.List, Overview{Conv: row.ID, Kind: h.kind, HeadInfo: h.HeadInfo})
+		if !q.WithData {
+			row.Data = ""
+		}
+		if chat.KeyLogUser(row.ID) == "" && (matches == nil || matches(row.Data)) {
+			page.List = append(page.List, Overview{Conv: row.ID, Kind: h.kind, HeadInfo: h.HeadInfo, Data: row.Data})
+			dataBytes += len(row.Data)
 		}
 	}
 	return flat.Encode(dst, page.walk), nil

@@ -53,7 +53,7 @@ func answerImports(dst []byte, r fsm.Reader, group uint32, req []byte) ([]byte, 
 		if err := cmp.Or(rowErr, err); err != nil {
 			return dst, err
 		}
-		page.List = append(page.List, Overview{row.ID, h.kind, h.HeadInfo, progress.Source})
+		page.List = append(page.List, Overview{Conv: row.ID, Kind: h.kind, HeadInfo: h.HeadInfo, Source: progress.Source})
 	}
 	return flat.Encode(dst, page.walkImports), nil
 }
