@@ -30,6 +30,8 @@ export interface Profile {
     disabled?: boolean;
     /** The user is a guest, who can use only the conversations that they were added to. */
     guest?: boolean;
+    /** The user is a bot account or an incoming webhook. Requires the server feature `bots`. */
+    bot?: boolean;
 }
 /**
  * The preview of a conversation invitation, which anyone with the code can see. An ended invitation shows only the
@@ -94,6 +96,7 @@ export interface FoundMembers {
         invited?: boolean;
         disabled?: boolean;
         guest?: boolean;
+        bot?: boolean;
     }[];
     /** The total number of matches on all pages. */
     matches: number;

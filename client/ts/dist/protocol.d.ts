@@ -114,7 +114,7 @@ export interface FeedFilter {
     unread?: boolean;
     /** Selects conversations of this kind. */
     kind?: Kind;
-    /** The required values of top-level custom data fields. A list accepts any of its values, and null matches a missing field. */
+    /** The required values of custom data fields. A list accepts any of its values, null matches a missing field, and an object has nested fields. */
     data?: Data;
     /** Selects the conversations with these IDs. */
     convs?: string[];

@@ -32,6 +32,8 @@ export interface Profile {
   disabled?: boolean;
   /** The user is a guest, who can use only the conversations that they were added to. */
   guest?: boolean;
+  /** The user is a bot account or an incoming webhook. Requires the server feature `bots`. */
+  bot?: boolean;
 }
 
 /**
@@ -82,7 +84,7 @@ export interface FoundMembers {
    * One page of members. `invited` is true if no one has registered that user name yet. The user who registers it still
    * needs an invitation link to join. `disabled` is true if the user has been disabled or deleted.
    */
-  members: { user: string; role: Role; name?: string; invited?: boolean; disabled?: boolean; guest?: boolean }[];
+  members: { user: string; role: Role; name?: string; invited?: boolean; disabled?: boolean; guest?: boolean; bot?: boolean }[];
   /** The total number of matches on all pages. */
   matches: number;
   /** The total number of members. */

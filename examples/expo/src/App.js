@@ -12,7 +12,7 @@ export function App() {
   if (!account) return <ChatScreen><SignIn onSignIn={setAccount} /></ChatScreen>;
   const signOut = () => leave(account).catch(console.warn).finally(() => setAccount(undefined));
   return (
-    <ExpoChatProvider client={account.chat}>
+    <ExpoChatProvider client={account.chat} camera>
       <Chat actions={<Button title="Sign out" aria-label="Sign out" onPress={signOut} />} />
     </ExpoChatProvider>
   );

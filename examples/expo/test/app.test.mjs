@@ -118,6 +118,16 @@ async function restartOffline({ phone, until, enabled, press, write, stored, see
   await until("the link to the photo", () => phone.screen.images()[0]?.startsWith("http"));
   const shown = await fetch(phone.screen.images()[0]);
   assert.ok(photo.equals(Buffer.from(await shown.arrayBuffer())));
+
+  // The phone's image cache has the photo under its link.
+  const [link] = phone.screen.images();
+  await until("the stored link", () => stored(link));
+  phone.setOnline(false);
+  phone.kill();
+  phone.launch();
+  await press(bob.name);
+  await until("the photo without a network", () => phone.screen.images()[0] === link);
+  phone.setOnline(true);
 }
 
 async function sendMissingPhoto({ phone, until, press, see, shows }) {
@@ -128,10 +138,13 @@ async function sendMissingPhoto({ phone, until, press, see, shows }) {
   await until("the removed photo", () => !shows("gone.jpg"));
 }
 
-async function sendHEIC({ phone, until, press }, bob) {
+async function sendHEIC({ phone, until, press, see }, bob) {
   phone.photo = { uri: "file:///cache/IMG_1.HEIC", fileName: "IMG_1.HEIC", mimeType: "image/heic" };
   phone.files.set(phone.photo.uri, Buffer.from("the original, with its location"));
-  await press("Attach files");
+  await press("Camera");
+  await see("Allow camera access");
+  phone.allowsCamera = true;
+  await press("Camera");
   await press("Send");
   await until("the photo", async () => (await bob.received()).length === 4);
   const { name, type, width, height, preview } = structureOf((await bob.received())[3]).attachments[0];
@@ -157,6 +170,7 @@ async function openNotifications({ phone, until, press, see, shows }, user, bob)
   await until("the badge", () => phone.os === "android" || notifications.badge > 0);
   assert.deepEqual([notifications.lastResponse, notifications.presented.size], [null, 2]);
 
+  assert.deepEqual([await notifications.arrive(data), await notifications.arrive({ ...data, user: "the-previous-user" })], [true, false]);
   notifications.tap({ ...data, user: "the-previous-user" });
   assert.ok(notifications.lastResponse, "another user's notification was opened");
   notifications.tap(data);

@@ -6,6 +6,9 @@ export class Emitter {
     this.listeners.push(entry);
     return { remove: () => (this.listeners = this.listeners.filter((other) => other !== entry)) };
   }
+  listenerCount(event) {
+    return this.listeners.filter((entry) => entry.event === event).length;
+  }
   emit(event, body) {
     for (const entry of this.listeners) if (entry.event === event) entry.listener(body);
   }

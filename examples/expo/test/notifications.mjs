@@ -24,6 +24,14 @@ export class NotificationCenter {
     this.presented.set(identifier, { request: { identifier, content: { data } } });
   }
 
+  /** Delivers a notification while the app is open, and resolves to whether the app shows it. @param {object} data */
+  arrive(data) {
+    return new Promise((resolve) => {
+      this.handled = resolve;
+      this.events.emit("onHandleNotification", { id: "arrived", notification: { request: { identifier: "arrived", content: { data } } } });
+    });
+  }
+
   /** Taps a notification with this data. Without `running`, the app finds the tap when it starts. */
   tap(/** @type {object} */ data, running = true) {
     this.lastResponse = { notification: { request: { identifier: "tapped", content: { data } } } };
@@ -48,6 +56,11 @@ export class NotificationCenter {
       ExpoNotificationPresenter: {
         getPresentedNotificationsAsync: async () => [...this.presented.values()],
         dismissNotificationAsync: async (identifier) => void this.presented.delete(identifier),
+      },
+      ExpoNotificationsHandlerModule: {
+        ...source,
+        listenerCount: events.listenerCount.bind(events),
+        handleNotificationAsync: async (_, { shouldShowBanner }) => this.handled(shouldShowBanner),
       },
       ExpoNotificationsEmitter: {
         ...source,

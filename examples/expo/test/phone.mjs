@@ -167,7 +167,11 @@ export class Phone {
         setValueWithKeyAsync: async (value, key) => void this.secureStore.set(key, value),
         deleteValueWithKeyAsync: async (key) => void this.secureStore.delete(key),
       },
-      ExponentImagePicker: { launchImageLibraryAsync: async () => ({ canceled: false, assets: [this.photo] }) },
+      ExponentImagePicker: {
+        launchImageLibraryAsync: async () => ({ canceled: false, assets: [this.photo] }),
+        launchCameraAsync: async () => ({ canceled: false, assets: [this.photo] }),
+        requestCameraPermissionsAsync: async () => ({ granted: !!this.allowsCamera }),
+      },
       ExpoImageManipulator: { manipulate: (source) => this.manipulate(source) },
       ExpoClipboard: { setStringAsync: async (text) => !!(this.clipboard = text) },
       ...this.notifications.modules(),

@@ -94,7 +94,10 @@ func startReactSite(t *testing.T, project string, nodes int, tokenLife time.Dura
 	}
 	addresses, err := json.Marshal(s.Addrs())
 	noError(t, err)
-	programs := map[string]string{"guide": guide, "custom": readText(t, "testdata/react-custom.jsx"), "encrypted": readText(t, "testdata/react-encrypted.jsx")}
+	programs := map[string]string{"guide": guide}
+	for _, name := range []string{"custom", "encrypted", "host"} {
+		programs[name] = readText(t, "testdata/react-"+name+".jsx")
+	}
 	for name, source := range programs {
 		source = strings.Replace(source, `"http://127.0.0.1:7400"`, "{"+string(addresses)+"}", 1)
 		// Without minification, esbuild selects React's development build, which StrictMode requires.

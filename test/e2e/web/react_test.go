@@ -44,6 +44,7 @@ func TestReact(t *testing.T) {
 		{"conversations", reactConversations},
 		{"media", reactMedia},
 		{"encrypted by touch", reactEncrypted},
+		{"host page", reactHostPage},
 		{"blocked code", reactBlockedCode},
 		{"offline", reactOffline},
 	} {

@@ -1,6 +1,7 @@
 import type { CreateOptions } from "../options.js";
 import type { FoundMembers } from "../people.js";
-import type { Ack, Change, Info, Kind, Settings } from "../protocol.js";
+import type { Ack, Change, Data, Info, Kind, Settings } from "../protocol.js";
+import type { InboxFilter } from "../state/inbox-filter.js";
 import { type Requester } from "./request.js";
 /** An item of {@link Conversations.list}. */
 export interface ListedConversation {
@@ -12,6 +13,8 @@ export interface ListedConversation {
     msg_no: number;
     /** The time of the latest entry, in Unix milliseconds. */
     time: number;
+    /** The custom data. Requires feature level 8. */
+    data?: Data;
 }
 /** Manages conversations and their members, without being a member. Use it as `backend.conversations`. */
 export declare class Conversations {
@@ -30,8 +33,8 @@ export declare class Conversations {
     update(conv: string, settings: Settings): Promise<Ack>;
     /** Permanently deletes a group conversation or channel for all members. */
     delete(conv: string): Promise<Ack>;
-    /** Yields every conversation of the cluster, in no particular order. */
-    list(): AsyncGenerator<ListedConversation>;
+    /** Yields every conversation of the cluster, in no particular order. `data` selects them as in an inbox filter, and requires feature level 8. */
+    list(filter?: Pick<InboxFilter, "data">): AsyncGenerator<ListedConversation>;
     /** Returns a page of the members whose name or ID contains `text`. `limit` is 60 by default, and at most 500. `page` is the previous page's `next`. */
     members(conv: string, { text, offset, limit, page }?: {
         text?: string;

@@ -1,4 +1,4 @@
-import { errorOf } from "../errors.js";
+import { ChatError, errorOf } from "../errors.js";
 import { newID, randomHex } from "../ids.js";
 import { path } from "./request.js";
 /** Manages conversations and their members, without being a member. Use it as `backend.conversations`. */
@@ -33,11 +33,14 @@ export class Conversations {
     async delete(conv) {
         return this.api.request("DELETE", path `/v1/conversations/${conv}`, { key: newID() });
     }
-    /** Yields every conversation of the cluster, in no particular order. */
-    async *list() {
+    /** Yields every conversation of the cluster, in no particular order. `data` selects them as in an inbox filter, and requires feature level 8. */
+    async *list(filter) {
+        const data = filter?.data && JSON.stringify(filter.data);
         let page;
         do {
-            const found = await this.api.request("GET", "/v1/admin/conversations", { query: { limit: 200, page }, asApp: true });
+            const found = await this.api.request("GET", "/v1/admin/conversations", { query: { limit: 200, page, data }, asApp: true });
+            if (data && !found.filtered)
+                throw new ChatError("invalid", "the server cannot filter all conversations; upgrade it to feature level 8");
             yield* found.conversations;
             page = found.page;
         } while (page);

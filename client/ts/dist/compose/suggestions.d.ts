@@ -36,5 +36,7 @@ export declare function begunMention(text: string, caret: number): BegunMention 
 export declare const needsMemberSearch: (audience: Audience) => boolean;
 /** Returns whether a part of an ID or name begins with the query. */
 export declare function matchesName(text: string, query: string): boolean;
+/** Returns whether a user ID is a database key rather than a handle. Such a key has digits or mixed case, and does not begin like the name. */
+export declare const isKey: (user: string, name: string) => boolean;
 /** Returns the completions for a query, best first. */
 export declare function suggestMentions(query: string, audience: Audience, { senders, found, everyone, wordsOf }: SuggestionSources): MentionSuggestion[];

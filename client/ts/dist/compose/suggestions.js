@@ -27,10 +27,12 @@ export function matchesName(text, query) {
     // Scripts without capitals often have no spaces between the parts of a name either.
     return (words + words.replace(/[\p{P}|]/gu, " ")).includes(/^\p{Lo}/u.test(query) ? query : ` ${query}`);
 }
+/** Returns whether a user ID is a database key rather than a handle. Such a key has digits or mixed case, and does not begin like the name. */
+export const isKey = (user, name) => isOpaque(user) || (/\d|[a-z].*[A-Z]/.test(user) && !user.includes("@") && !fold(user).startsWith(fold(name).slice(0, 3)));
 /** Returns how to write a mention. The display name replaces an ID that means nothing to people, unless it could refer to another member. */
 function spell(user, audience) {
     const name = audience.profile(user)?.name;
-    if (!name || !isOpaque(user) || !rosterOf(audience).complete || everyoneWords.includes(name.toLowerCase()))
+    if (!name || !isKey(user, name) || !rosterOf(audience).complete || everyoneWords.includes(name.toLowerCase()))
         return user;
     const [mention] = findMentions(`@${name} `, mentionable(audience));
     return mention?.user === user && mention.to === name.length + 1 ? name : user;

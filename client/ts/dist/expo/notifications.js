@@ -22,6 +22,7 @@ export function PushNotifications(options) {
         return followPushToken(client, { channelName, ask, locale, topic, sandbox, shared, onError });
     }, [client, channelName, ask, locale, topic, sandbox, shared]);
     useEffect(() => followTaps(client, (destination) => latest.current.onOpen?.(destination)), [client]);
+    useEffect(() => presentInForeground(client), [client]);
     useEffect(() => (badge ? followBadge(client) : undefined), [client, badge]);
     return null;
 }
@@ -29,6 +30,21 @@ export function PushNotifications(options) {
 function destinationOf(client, { request }) {
     const { user, conv, seq, thread } = request.content.data ?? {};
     return user === client.user && typeof conv === "string" && conv ? { conv, seq: Number(seq) || 0, root: Number(thread) || 0 } : undefined;
+}
+const presenting = /* @__PURE__ */ new Set();
+/** Expo shows nothing while the app is open unless it has a handler. There can be only one, so the app's own takes precedence. */
+function presentInForeground(client) {
+    const { expo } = globalThis;
+    if (expo?.modules?.["ExpoNotificationsHandlerModule"]?.listenerCount?.("onHandleNotification") === 0) {
+        Notifications.setNotificationHandler({
+            async handleNotification(notification) {
+                const shown = [...presenting].some((one) => destinationOf(one, notification));
+                return { shouldShowBanner: shown, shouldShowList: shown, shouldPlaySound: shown, shouldSetBadge: false };
+            },
+        });
+    }
+    presenting.add(client);
+    return () => void presenting.delete(client);
 }
 function followTaps(client, open) {
     const take = (response) => {

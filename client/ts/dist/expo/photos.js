@@ -1,12 +1,22 @@
 import { ImageManipulator, SaveFormat } from "expo-image-manipulator";
-import { launchImageLibraryAsync } from "expo-image-picker";
+import { launchCameraAsync, launchImageLibraryAsync, requestCameraPermissionsAsync } from "expo-image-picker";
+import { ChatError } from "../errors.js";
 import { photoScale, previewScale } from "../media/scale.js";
 const selectionLimit = 10;
 const photoQuality = 0.82;
 const previewQuality = 0.6;
 /** Lets the user choose photos, and returns scaled copies that every browser can display. Encoding them again drops their metadata. */
 export async function pickPhotos() {
-    const { assets } = await launchImageLibraryAsync({ allowsMultipleSelection: true, selectionLimit });
+    return prepared((await launchImageLibraryAsync({ allowsMultipleSelection: true, selectionLimit })).assets);
+}
+/** Like {@link pickPhotos}, with the camera. */
+export async function takePhoto() {
+    if (!(await requestCameraPermissionsAsync()).granted) {
+        throw Object.assign(new ChatError("forbidden", "the app may not use the camera"), { reason: "camera_blocked" });
+    }
+    return prepared((await launchCameraAsync()).assets);
+}
+async function prepared(assets) {
     const photos = [];
     // One at a time, because ten decoded photos do not fit in memory. The SDK removes the location from a file that cannot be decoded.
     for (const asset of assets ?? [])

@@ -14,17 +14,14 @@ import { DeviceProvider } from "../react-native/device.js";
 import { ChatProvider, useChat } from "../react/provider.js";
 import { withTimeout } from "../retry.js";
 import { PushNotifications } from "./notifications.js";
-import { pickPhotos } from "./photos.js";
+import { pickPhotos, takePhoto } from "./photos.js";
 const deviceWithin = 3000; // ms
 const netInfoOptions = { reachabilityShouldRun: () => false }; // on iOS, NetInfo would poll a server of Google
 const storage = /* @__PURE__ */ new NativeStorage(AsyncStorage);
-/**
- * A `ChatProvider` for Expo. It supplies random numbers, storage, a device ID, the photo picker, the clipboard and push notifications. It keeps
- * the client connected while the app is in the foreground, and stops it when it unmounts.
- */
-export function ExpoChatProvider({ notifications = {}, children, ...props }) {
+export function ExpoChatProvider({ notifications = {}, camera, children, ...given }) {
     setRandomSource(getRandomValues); // ChatProvider creates its client while it renders
-    const needsID = !props.client && !props.session && props.device === undefined;
+    const props = given;
+    const needsID = !props.client && !!props.url && !props.session && props.device === undefined;
     const [stored, setStored] = useState();
     useEffect(() => {
         // If the storage fails, the client uses a random ID.
@@ -33,9 +30,9 @@ export function ExpoChatProvider({ notifications = {}, children, ...props }) {
     }, [needsID]);
     if (needsID && !stored)
         return null;
-    return (_jsx(ChatProvider, { ...(props.client ? props : { storage, ...props, ...(needsID && stored) }), children: _jsx(Phone, { notifications: notifications, children: children }) }));
+    return (_jsx(ChatProvider, { ...(props.client ? props : { storage, ...props, ...(needsID && stored) }), children: _jsx(Phone, { notifications: notifications, camera: camera, children: children }) }));
 }
-function Phone({ notifications, children }) {
+function Phone({ notifications, camera, children }) {
     const [destination, setDestination] = useState();
     const open = (tapped) => {
         setDestination(tapped);
@@ -43,7 +40,7 @@ function Phone({ notifications, children }) {
             notifications.onOpen?.(tapped);
     };
     useLifecycle();
-    return (_jsxs(DeviceProvider, { pickPhotos: pickPhotos, copy: setStringAsync, destination: destination, children: [children, notifications && Platform.OS !== "web" && _jsx(DefaultConfig, { children: _jsx(PushNotifications, { ...notifications, onOpen: open }) })] }));
+    return (_jsxs(DeviceProvider, { pickPhotos: pickPhotos, takePhoto: camera ? takePhoto : undefined, copy: setStringAsync, destination: destination, children: [children, notifications && Platform.OS !== "web" && _jsx(DefaultConfig, { children: _jsx(PushNotifications, { ...notifications, onOpen: open }) })] }));
 }
 /** Follows the app and the network. A NetInfo instance of its own leaves the app's configuration unchanged. */
 function useLifecycle() {
@@ -56,5 +53,5 @@ function useLifecycle() {
             return () => (report.current = undefined);
         },
     }), [client]);
-    useEffect(() => void (netInfo.isConnected !== null && report.current?.(netInfo)), [netInfo]);
+    useEffect(() => void (netInfo.isConnected !== null && report.current?.(netInfo)), [client, netInfo]);
 }

@@ -7,6 +7,7 @@ import { editTitle, hintText, limitText, slowModeText } from "../react/composer-
 import { useName } from "../react/names.js";
 import { useChat, useConnection } from "../react/provider.js";
 import { useFormat } from "../react/settings.js";
+import { useBlocking } from "../react/use-blocking.js";
 import { useComposer } from "../react/use-composer.js";
 import { useRequest } from "../react/use-request.js";
 import { useThread } from "../react/use-timeline.js";
@@ -16,9 +17,14 @@ import { IconButton, Label, layout, Notice, TextButton } from "./controls.js";
 import { useDevice } from "./device.js";
 import { PersonRow } from "./people.js";
 import { useColors, useDirection } from "./theme.js";
+const pickers = [
+    { source: "pickPhotos", icon: "add", name: "attach" },
+    { source: "takePhoto", icon: "camera", name: "camera" },
+    { source: "pickFiles", icon: "file", name: "attachFile" },
+];
 /** The field for a new message or an edit, with mention suggestions and photos. Its draft survives a restart. */
 export function Composer({ conv, root = 0 }) {
-    const [format, colors, direction, { pickPhotos }, picking] = [useFormat(), useColors(), useDirection(), useDevice(), useRequest()];
+    const [format, colors, direction, device, picking] = [useFormat(), useColors(), useDirection(), useDevice(), useRequest()];
     const [composer, { tray, uploads, enabled }, timeline] = [useComposer(conv, root), useTray(conv, root), useThread(conv, root)];
     const { text, editing, quote, suggestions, charactersLeft, slowMs } = composer;
     const field = useRef(null);
@@ -28,11 +34,19 @@ export function Composer({ conv, root = 0 }) {
         return () => clearTimeout(timer);
     }, [target]);
     if (!composer.canPost)
-        return _jsx(Notice, { text: !!timeline.info && !timeline.error && format.text("readOnly") });
+        return _jsx(_Fragment, { children: !!timeline.info && !timeline.error && _jsx(ReadOnly, { conv: conv }) });
     const label = format.text(root ? "writeReply" : "write");
     const error = composer.error ?? picking.error;
+    const attach = (pick) => picking.run(async () => tray.add(await pick()));
+    const offered = enabled && !editing ? pickers.filter(({ source }) => device[source]).slice(0, text ? 1 : undefined) : []; // a text needs the room
     const onChangeText = (next) => composer.setText(next, caretAfter(text, next));
-    return (_jsxs(View, { style: [styles.composer, { borderColor: colors.border }], children: [_jsxs(ScrollView, { keyboardShouldPersistTaps: "always", style: styles.extras, children: [suggestions.map((one) => _jsx(PersonRow, { user: one.user, name: one.name, detail: one.handle, onPress: () => composer.pick(one) }, one.key)), _jsx(Context, { ...composer }), !editing && uploads.map((upload) => _jsx(Upload, { upload: upload }, upload.key))] }), _jsx(Notice, { text: composer.guests && format.text("hasGuests") }), composer.hints.map((hint, i) => _jsx(Notice, { text: hintText(format, hint) }, i)), charactersLeft !== undefined && _jsx(Notice, { error: charactersLeft < 0, text: limitText(format, charactersLeft) }), _jsx(Notice, { error: true, text: error && format.error(error) }), _jsxs(View, { style: styles.row, children: [enabled && pickPhotos && !editing && (_jsx(IconButton, { icon: "add", label: format.text("attach"), disabled: picking.busy, onPress: () => picking.run(async () => tray.add(await pickPhotos())) })), _jsx(TextInput, { ref: field, multiline: true, value: text, "aria-label": label, placeholder: slowMs ? slowModeText(format, slowMs) : label, placeholderTextColor: colors.muted, ...(Platform.OS === "web" && { rows: text.split("\n").length, dir: text ? "auto" : direction }), style: [layout.fill, styles.field, { color: colors.text, backgroundColor: colors.bubble }], onChangeText: onChangeText, onSelectionChange: ({ nativeEvent }) => composer.setCaret(nativeEvent.selection.end) }), _jsx(IconButton, { primary: true, icon: editing ? "check" : "send", label: format.text(editing ? "save" : "send"), disabled: !composer.canSend || picking.busy, onPress: composer.send })] })] }));
+    return (_jsxs(View, { style: [styles.composer, { borderColor: colors.border }], children: [_jsxs(ScrollView, { keyboardShouldPersistTaps: "always", style: styles.extras, children: [suggestions.map((one) => _jsx(PersonRow, { user: one.user, name: one.name, detail: one.handle, onPress: () => composer.pick(one) }, one.key)), _jsx(Context, { ...composer }), !editing && uploads.map((upload) => _jsx(Upload, { upload: upload }, upload.key))] }), _jsx(Notice, { text: composer.guests && format.text("hasGuests") }), composer.hints.map((hint, i) => _jsx(Notice, { text: hintText(format, hint) }, i)), charactersLeft !== undefined && _jsx(Notice, { error: charactersLeft < 0, text: limitText(format, charactersLeft) }), _jsx(Notice, { error: true, text: error && format.error(error) }), _jsxs(View, { style: styles.row, children: [offered.map(({ source, icon, name }) => (_jsx(IconButton, { icon: icon, label: format.text(name), disabled: picking.busy, onPress: () => attach(device[source]) }, source))), _jsx(TextInput, { ref: field, multiline: true, value: text, "aria-label": label, placeholder: slowMs ? slowModeText(format, slowMs) : label, placeholderTextColor: colors.muted, ...(Platform.OS === "web" && { rows: text.split("\n").length, dir: text ? "auto" : direction }), style: [layout.fill, styles.field, { color: colors.text, backgroundColor: colors.bubble }], onChangeText: onChangeText, onSelectionChange: ({ nativeEvent }) => composer.setCaret(nativeEvent.selection.end) }), _jsx(IconButton, { primary: true, icon: editing ? "check" : "send", label: format.text(editing ? "save" : "send"), disabled: !composer.canSend || picking.busy, onPress: composer.send })] })] }));
+}
+function ReadOnly({ conv }) {
+    const format = useFormat();
+    const { other, blocked } = useBlocking(conv);
+    const name = useName(other);
+    return _jsx(Notice, { text: blocked ? format.text("blockedUser", { name }) : format.text("readOnly") });
 }
 /** Estimates the caret as the end of the word that has changed, because phones report it separately from the text, and in either order. */
 function caretAfter(a, b) {

@@ -2,7 +2,7 @@ import { jsx as _jsx, jsxs as _jsxs } from "react/jsx-runtime";
 import { memo, useState } from "react";
 import { FlatList } from "react-native";
 import { useFeature, useFormat } from "../react/settings.js";
-import { useConversations } from "../react/use-conversations.js";
+import { listErrorText, useConversations } from "../react/use-conversations.js";
 import { useGrants } from "../react/use-grants.js";
 import { useComponents } from "./config.js";
 import { ConnectionStatus } from "./connection-status.js";
@@ -32,7 +32,7 @@ function Inbox({ onSelect, filter, actions }) {
         start: _jsx(Starter, { rows: rows, onSelect: started, onClose: close }),
         archive: _jsx(Page, { title: format.text("archived"), onClose: close, children: listOf(archived) }),
     };
-    return (_jsxs(Stack, { over: page && pages[page], children: [_jsxs(Bar, { title: format.text("conversations"), children: [searches && _jsx(IconButton, { icon: "search", label: format.text("search"), onPress: () => setPage("search") }), starts && _jsx(IconButton, { icon: "add", label: format.text("newConversation"), onPress: () => setPage("start") }), actions] }), _jsx(ConnectionStatus, {}), !active.length && _jsx(Notice, { text: error ? format.error(error) : format.text(whyEmpty) }), listOf(active, archived.length ? _jsx(MenuItem, { color: "accent", label: format.text("archived"), onPress: () => setPage("archive") }) : undefined)] }));
+    return (_jsxs(Stack, { over: page && pages[page], children: [_jsxs(Bar, { title: format.text("conversations"), children: [searches && _jsx(IconButton, { icon: "search", label: format.text("search"), onPress: () => setPage("search") }), starts && _jsx(IconButton, { icon: "add", label: format.text("newConversation"), onPress: () => setPage("start") }), actions] }), _jsx(ConnectionStatus, {}), !active.length && _jsx(Notice, { text: error ? listErrorText(format, error) : format.text(whyEmpty) }), listOf(active, archived.length ? _jsx(MenuItem, { color: "accent", label: format.text("archived"), onPress: () => setPage("archive") }) : undefined)] }));
 }
 const Row = /* @__PURE__ */ memo(function Row(props) {
     const { ConversationItem: Item = ConversationItem } = useComponents();

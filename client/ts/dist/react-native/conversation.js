@@ -5,6 +5,7 @@ import { partnerOf } from "../names.js";
 import { useConversationTitle } from "../react/names.js";
 import { useChat } from "../react/provider.js";
 import { useFeature, useFormat } from "../react/settings.js";
+import { useBlocking } from "../react/use-blocking.js";
 import { useConversationActions } from "../react/use-conversation-actions.js";
 import { useOpenThread, useUnreadTargets } from "../react/use-navigation.js";
 import { useGrants } from "../react/use-grants.js";
@@ -33,6 +34,7 @@ export function ConversationPages({ destination, onBack }) {
     const { Header: Top = Header, MessageList: List = MessageList, Composer: Input = Composer } = useComponents();
     const { Thread: Replies = Thread, Search: Finder = Search, Details: Options = Details } = useComponents();
     const [chat, grants, { hasMembers, setMuted, setArchived, leave }] = [useChat(), useGrants(), useConversationActions(conv)];
+    const { setBlocked } = useBlocking(conv);
     const [root, openThread] = useOpenThread(conv);
     const [page, setPage] = useState();
     const openRoot = useCallback((seq) => openThread({ root: seq }), [openThread]);
@@ -46,7 +48,7 @@ export function ConversationPages({ destination, onBack }) {
     useEffect(() => go(destination), [destination]);
     useBackButton(page || root ? undefined : onBack);
     const onSearch = useFeature("search") && grants.search ? () => setPage("search") : undefined;
-    const onDetails = hasMembers || setMuted || setArchived || leave ? () => setPage("details") : undefined;
+    const onDetails = hasMembers || setMuted || setArchived || setBlocked || leave ? () => setPage("details") : undefined;
     const pages = {
         search: _jsx(Finder, { conv: conv, onSelect: (_, seq) => go({ conv, seq }), onClose: close }),
         details: _jsx(Options, { conv: conv, onClose: close, onLeft: onBack }),

@@ -1,8 +1,9 @@
-import { jsx as _jsx, jsxs as _jsxs } from "react/jsx-runtime";
+import { Fragment as _Fragment, jsx as _jsx, jsxs as _jsxs } from "react/jsx-runtime";
 import { useState } from "react";
 import { FlatList } from "react-native";
 import { useConversationTitle, useName } from "../react/names.js";
 import { useFormat } from "../react/settings.js";
+import { useBlocking } from "../react/use-blocking.js";
 import { useConversationActions } from "../react/use-conversation-actions.js";
 import { useMembers } from "../react/use-members.js";
 import { useRequest } from "../react/use-request.js";
@@ -11,7 +12,7 @@ import { Confirmation } from "./confirmation.js";
 import { Field, IconButton, MenuItem, Notice, Page, SubmitButton, TextButton } from "./controls.js";
 import { PeoplePicker, PersonRow } from "./people.js";
 import { Sheet } from "./screen.js";
-/** The screen on which the user sees the members of a conversation, and mutes, archives or leaves it. */
+/** The screen on which the user sees the members of a conversation, and mutes, archives or leaves it, or blocks the other user. */
 export function Details({ conv, onClose, onLeft = onClose }) {
     const [format, { row, info }, { run, busy, error }] = [useFormat(), useTimeline(conv), useRequest()];
     const { muted, archived, hasMembers, setMuted, setArchived, leave } = useConversationActions(conv);
@@ -21,7 +22,18 @@ export function Details({ conv, onClose, onLeft = onClose }) {
     const warning = format.text(info?.listed ? "leavePublicWarning" : "leaveWarning");
     if (showsMembers && hasMembers)
         return _jsx(Members, { conv: conv, onClose: () => setShowsMembers(false) });
-    return (_jsxs(Page, { title: title, onClose: onClose, children: [hasMembers && _jsx(MenuItem, { label: format.text("memberCount", { count: info.member_count }), onPress: () => setShowsMembers(true) }), setMuted && _jsx(MenuItem, { label: format.text(muted ? "unmute" : "mute"), disabled: busy, onPress: () => run(() => setMuted(!muted)) }), setArchived && _jsx(MenuItem, { label: format.text(archived ? "unarchive" : "archive"), disabled: busy, onPress: () => run(() => setArchived(!archived)) }), leave && _jsx(MenuItem, { color: "danger", label: format.text("leave"), onPress: () => setLeaving(() => leave) }), _jsx(Notice, { error: true, text: error && format.error(error) }), leaving && (_jsx(Sheet, { title: format.text("leaveTitle", { title }), onClose: () => setLeaving(undefined), children: _jsx(Confirmation, { text: warning, action: format.text("leave"), request: leaving, onDone: onLeft }) }))] }));
+    return (_jsxs(Page, { title: title, onClose: onClose, children: [hasMembers && _jsx(MenuItem, { label: format.text("memberCount", { count: info.member_count }), onPress: () => setShowsMembers(true) }), setMuted && _jsx(MenuItem, { label: format.text(muted ? "unmute" : "mute"), disabled: busy, onPress: () => run(() => setMuted(!muted)) }), setArchived && _jsx(MenuItem, { label: format.text(archived ? "unarchive" : "archive"), disabled: busy, onPress: () => run(() => setArchived(!archived)) }), _jsx(BlockItem, { conv: conv }), leave && _jsx(MenuItem, { color: "danger", label: format.text("leave"), onPress: () => setLeaving(() => leave) }), _jsx(Notice, { error: true, text: error && format.error(error) }), leaving && (_jsx(Sheet, { title: format.text("leaveTitle", { title }), onClose: () => setLeaving(undefined), children: _jsx(Confirmation, { text: warning, action: format.text("leave"), request: leaving, onDone: onLeft }) }))] }));
+}
+function BlockItem({ conv }) {
+    const format = useFormat();
+    const { other, blocked, setBlocked } = useBlocking(conv);
+    const name = useName(other);
+    const { run, busy, error } = useRequest();
+    const [asking, setAsking] = useState(false);
+    const close = () => setAsking(false);
+    if (!setBlocked)
+        return null;
+    return (_jsxs(_Fragment, { children: [blocked && _jsx(MenuItem, { label: format.text("unblockUser", { name }), disabled: busy, onPress: () => run(() => setBlocked(false)) }), !blocked && _jsx(MenuItem, { color: "danger", label: format.text("blockUser", { name }), onPress: () => setAsking(true) }), _jsx(Notice, { error: true, text: error && format.error(error) }), asking && (_jsx(Sheet, { title: format.text("blockTitle", { name }), onClose: close, children: _jsx(Confirmation, { text: format.text("blockExplanation"), action: format.text("block"), request: () => setBlocked(true), onDone: close }) }))] }));
 }
 function Members({ conv, onClose }) {
     const [format, { info }, { run, busy, error }] = [useFormat(), useTimeline(conv), useRequest()];

@@ -12,6 +12,10 @@ export interface Destination {
 export interface Device {
     /** Lets the user choose photos or other files. It returns none if the user cancels. */
     pickPhotos?(this: void): Promise<FileSource[]>;
+    /** Like `pickPhotos`, with the camera. */
+    takePhoto?(this: void): Promise<FileSource[]>;
+    /** Like `pickPhotos`, for documents. */
+    pickFiles?(this: void): Promise<FileSource[]>;
     /** Puts a text on the clipboard. */
     copy?(this: void, text: string): unknown;
     /** Where a tapped notification or link leads. `Chat` opens each object once. */

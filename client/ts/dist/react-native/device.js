@@ -5,8 +5,8 @@ import { AppState, BackHandler, Platform } from "react-native";
 const DeviceContext = /* @__PURE__ */ createContext({});
 /** Supplies the phone's functions in an app without Expo, or replaces some of those of `ExpoChatProvider`. */
 export function DeviceProvider({ children, ...own }) {
-    const { pickPhotos, copy, destination } = { ...useDevice(), ...own };
-    const device = useMemo(() => ({ pickPhotos, copy, destination }), [pickPhotos, copy, destination]);
+    const { pickPhotos, takePhoto, pickFiles, copy, destination } = { ...useDevice(), ...own };
+    const device = useMemo(() => ({ pickPhotos, takePhoto, pickFiles, copy, destination }), [pickPhotos, takePhoto, pickFiles, copy, destination]);
     return _jsx(DeviceContext.Provider, { value: device, children: children });
 }
 export const useDevice = () => useContext(DeviceContext);

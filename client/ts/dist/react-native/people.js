@@ -3,12 +3,12 @@ import { Fragment as _Fragment, jsx as _jsx, jsxs as _jsxs } from "react/jsx-run
 import { useState } from "react";
 import { ScrollView, View } from "react-native";
 import { useFormat } from "../react/settings.js";
-import { useGuestLabel } from "../react/use-guests.js";
+import { useUserLabel } from "../react/use-guests.js";
 import { usePeopleSearch } from "../react/use-search.js";
 import { ConfiguredAvatar } from "./avatar.js";
 import { Field, IconButton, Label, layout, Notice, Touchable } from "./controls.js";
 function GuestLabel({ user }) {
-    const label = useGuestLabel(user);
+    const label = useUserLabel(user);
     return label ? _jsx(Label, { size: "small", color: "muted", children: label }) : null;
 }
 export function PersonRow({ user, name, detail, onPress, children }) {

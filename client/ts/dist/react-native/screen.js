@@ -1,6 +1,6 @@
 import { jsx as _jsx, jsxs as _jsxs } from "react/jsx-runtime";
 // The containers that keep their content clear of the notch, the system bars and the keyboard.
-import { createContext, useContext, useEffect, useLayoutEffect, useState } from "react";
+import { createContext, useContext, useEffect, useLayoutEffect, useRef, useState } from "react";
 import { Keyboard, KeyboardAvoidingView, Modal, Platform, Pressable, StyleSheet, View } from "react-native";
 import { initialWindowMetrics, SafeAreaProvider, SafeAreaView, useSafeAreaFrame } from "react-native-safe-area-context";
 import { useFormat } from "../react/settings.js";
@@ -19,7 +19,11 @@ export function ChatScreen({ focused = true, children }) {
 }
 function Inset({ color, children }) {
     const [{ background }, direction, { y }] = [useColors(), useDirection(), useSafeAreaFrame()];
-    return (_jsx(SafeAreaView, { style: [layout.fill, { backgroundColor: color ?? background }], children: _jsx(KeyboardAvoidingView, { behavior: "padding", keyboardVerticalOffset: y, style: layout.fill, children: _jsx(View, { ...(Platform.OS === "web" ? { dir: direction, style: layout.fill } : { style: [layout.fill, { direction }] }), children: children }) }) }));
+    // The keyboard's position refers to the window. On iOS, the frame refers to the nearest view controller, which a native header can push down.
+    const origin = useRef(null);
+    const [top, setTop] = useState(0);
+    const measure = () => origin.current?.measureInWindow((_, measured) => setTop(measured || 0));
+    return (_jsxs(SafeAreaView, { style: [layout.fill, { backgroundColor: color ?? background }], children: [_jsx(View, { ref: origin, style: StyleSheet.absoluteFill, onLayout: measure }), _jsx(KeyboardAvoidingView, { behavior: "padding", keyboardVerticalOffset: Math.max(y, top), style: layout.fill, children: _jsx(View, { ...(Platform.OS === "web" ? { dir: direction, style: layout.fill } : { style: [layout.fill, { direction }] }), children: children }) })] }));
 }
 /** Shows `over` in front of its children, which keep their state and their scroll position. */
 export function Stack({ over, children }) {

@@ -29,5 +29,5 @@ export function Chat({ conv: controlled, onSelect, filter }) {
 /** The outline of a conversation, for server rendering and while its code loads. */
 function Placeholder({ onBack, failure }) {
     const format = useFormat();
-    return (_jsxs("div", { className: "chatnode-pane", children: [_jsx("div", { className: "chatnode-header", children: _jsx(IconButton, { icon: "back", label: format.text("back"), onClick: onBack }) }), _jsx("div", { className: "chatnode-notice", children: failure ?? format.text("loading") }), _jsx("div", { className: "chatnode-composer", children: _jsx("textarea", { disabled: true, rows: 1, "aria-label": format.text("write") }) })] }));
+    return (_jsxs("div", { className: "chatnode-pane", children: [_jsx("div", { className: "chatnode-header", children: _jsx(IconButton, { icon: "back", label: format.text("back"), onClick: onBack }) }), _jsx("div", { className: "chatnode-notice", children: failure ?? format.text("loading") }), _jsx("div", { className: "chatnode-composer", children: _jsx("textarea", { className: "chatnode-reset", disabled: true, rows: 1, "aria-label": format.text("write") }) })] }));
 }

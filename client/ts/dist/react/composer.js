@@ -8,13 +8,16 @@ import { ComposerContext } from "./composer-context.js";
 import { slowModeText } from "./composer-labels.js";
 import { useComponents } from "./config.js";
 import { IconButton } from "./icon-button.js";
+import { useName } from "./names.js";
 import { useChat, useConnection } from "./provider.js";
 import { useFormat } from "./settings.js";
 import { Suggestions } from "./suggestions.js";
 import { AttachButton, Tray, VoiceButton } from "./tray.js";
+import { useBlocking } from "./use-blocking.js";
 import { useComposer } from "./use-composer.js";
+import { isComposing, useEscape } from "./use-escape.js";
+import { useRequest } from "./use-request.js";
 import { useThread } from "./use-timeline.js";
-const imeKeyCode = 229; // Safari ends a composition before the keydown event, so only this code identifies the key that confirmed it
 const isTouch = () => !!globalThis.matchMedia?.("(pointer: coarse)").matches;
 const noChanges = () => () => { };
 /** The field for new messages and edits. Enter sends, except on a touch screen. Shift+Enter starts a new line, and Up edits the last message. */
@@ -28,7 +31,16 @@ export function Composer({ conv, root = 0, autoFocus }) {
     const unavailable = error?.code === "not_found" || error?.code === "forbidden"; // the message list says so
     if (composer.canPost && !unavailable)
         return _jsx(Editor, { draft: draft, composer: composer, autoFocus: autoFocus }, draft.key);
-    return (_jsxs(_Fragment, { children: [!unavailable && _jsx("p", { className: "chatnode chatnode-notice", dir: format.dir, children: format.text("readOnly") }), composer.text && (_jsxs("div", { className: "chatnode chatnode-composer", dir: format.dir, children: [_jsx("textarea", { readOnly: true, dir: "auto", "aria-label": format.text("unsentDraft"), value: composer.text }), _jsx(IconButton, { icon: "trash", label: format.text("discard"), onClick: () => (draft.edit ? draft.cancel() : draft.clear()) })] }))] }));
+    return (_jsxs(_Fragment, { children: [!unavailable && _jsx(ReadOnly, { conv: conv }), composer.text && (_jsxs("div", { className: "chatnode chatnode-composer", dir: format.dir, children: [_jsx("textarea", { className: "chatnode-reset", readOnly: true, dir: "auto", "aria-label": format.text("unsentDraft"), value: composer.text }), _jsx(IconButton, { icon: "trash", label: format.text("discard"), onClick: () => (draft.edit ? draft.cancel() : draft.clear()) })] }))] }));
+}
+/** Says why the user cannot write, and offers to end their own block. */
+function ReadOnly({ conv }) {
+    const format = useFormat();
+    const { other, blocked, setBlocked } = useBlocking(conv);
+    const name = useName(other);
+    const { run, error } = useRequest();
+    const unblock = setBlocked && _jsx("button", { type: "button", className: "chatnode-link", onClick: () => run(() => setBlocked(false)), children: format.text("unblock") });
+    return (_jsxs("p", { className: "chatnode chatnode-notice", dir: format.dir, children: [blocked ? _jsxs(_Fragment, { children: [format.text("blockedUser", { name }), " ", unblock] }) : format.text("readOnly"), error && _jsxs("span", { className: "chatnode-error", role: "alert", children: [" ", format.error(error)] })] }));
 }
 /** Focuses the field when the user starts a quote or an edit here, but not when a stored draft has one. */
 function useFocusRequests(draft, field) {
@@ -63,22 +75,26 @@ function Editor({ draft, composer, autoFocus }) {
             return () => choose(suggestions.at((active + step) % suggestions.length).key);
         return key === "Escape" ? composer.dismiss : undefined;
     };
-    const onKeyDown = (event) => {
-        if (event.nativeEvent.isComposing || event.keyCode === imeKeyCode)
-            return event.stopPropagation(); // Escape must not close the thread either
+    const actionOf = (event) => {
         const name = actionOfKey(event, draft, field.current.selectionStart, touch);
-        const action = suggestionAction(event) ?? (name && composer[name]);
+        return suggestionAction(event) ?? (name && composer[name]);
+    };
+    const onEscape = useEscape(field, actionOf);
+    const onKeyDown = (event) => {
+        if (isComposing(event.nativeEvent))
+            return event.stopPropagation();
+        if (event.key === "Escape")
+            return onEscape(event);
+        const action = actionOf(event.nativeEvent);
         if (!action)
             return;
         event.preventDefault();
-        if (event.key === "Escape")
-            event.stopPropagation();
         action();
     };
     const label = format.text(root ? "writeReply" : "write");
     const { cancel, resolve, declinePreview } = composer;
     // ARIA allows no combobox role on a textarea, so the field stays a textbox that controls the list.
-    return (_jsxs("div", { className: "chatnode chatnode-composer", dir: format.dir, children: [_jsx(Context, { conv: conv, root: root, composer: { ...composer, cancel: thenFocus(cancel), resolve: thenFocus(resolve), declinePreview: thenFocus(declinePreview) } }), !editing && _jsx(Files, { conv: conv, root: root }), !editing && _jsx(Attach, { conv: conv, root: root }), _jsx("textarea", { ref: field, rows: 1, dir: text ? "auto" : undefined, enterKeyHint: touch ? "enter" : "send", value: text, autoFocus: autoFocus, "aria-label": label, placeholder: composer.slowMs ? slowModeText(format, composer.slowMs) : label, "aria-autocomplete": "list", "aria-controls": current && id, "aria-activedescendant": current && `${id}-${active}`, onKeyDown: onKeyDown, onBlur: composer.dismiss, onSelect: ({ currentTarget }) => composer.setCaret(currentTarget.selectionEnd), onChange: ({ target }) => {
+    return (_jsxs("div", { className: "chatnode chatnode-composer", dir: format.dir, children: [_jsx(Context, { conv: conv, root: root, composer: { ...composer, cancel: thenFocus(cancel), resolve: thenFocus(resolve), declinePreview: thenFocus(declinePreview) } }), !editing && _jsx(Files, { conv: conv, root: root }), !editing && _jsx(Attach, { conv: conv, root: root }), _jsx("textarea", { className: "chatnode-reset", ref: field, rows: 1, dir: text ? "auto" : undefined, enterKeyHint: touch ? "enter" : "send", value: text, autoFocus: autoFocus, "aria-label": label, placeholder: composer.slowMs ? slowModeText(format, composer.slowMs) : label, "aria-autocomplete": "list", "aria-controls": current && id, "aria-activedescendant": current && `${id}-${active}`, onKeyDown: onKeyDown, onBlur: composer.dismiss, onSelect: ({ currentTarget }) => composer.setCaret(currentTarget.selectionEnd), onChange: ({ target }) => {
                     composer.setText(target.value, target.selectionEnd);
                     choose(undefined);
                 } }), !editing && _jsx(Voice, { conv: conv, root: root, onSend: composer.send }), _jsx(IconButton, { icon: editing ? "check" : "send", className: "chatnode-icon chatnode-send", label: format.text(editing ? "save" : "send"), "aria-disabled": !composer.canSend, onClick: thenFocus(composer.send) }), current && _jsx(List, { id: id, suggestions: suggestions, active: active, onPick: pick })] }));

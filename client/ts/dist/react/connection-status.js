@@ -7,7 +7,7 @@ import { useConnectionNotice } from "./use-connection-status.js";
 /** A notice that is visible while the client is not connected. */
 export function ConnectionStatus() {
     const [chat, format, { text, stopped }] = [useChat(), useFormat(), useConnectionNotice()];
-    return (_jsx("div", { className: "chatnode chatnode-status", role: "status", children: text && (_jsxs("p", { children: [text, stopped && _jsxs(_Fragment, { children: [" ", _jsx("button", { type: "button", className: "chatnode-link", onClick: () => chat.reconnect(), children: format.text("retry") })] })] })) }));
+    return (_jsx("div", { className: "chatnode chatnode-status", role: "status", children: text && (_jsxs("p", { className: "chatnode-reset", children: [text, stopped && _jsxs(_Fragment, { children: [" ", _jsx("button", { type: "button", className: "chatnode-link", onClick: () => chat.reconnect(), children: format.text("retry") })] })] })) }));
 }
 /** Renders the application's notice, the built-in one, or nothing if the feature is turned off. */
 export function ConfiguredStatus() {

@@ -7,7 +7,7 @@ import { Badges, ConversationItem } from "./conversation-item.js";
 import { Icon, IconButton } from "./icon-button.js";
 import { useChat, useConnection } from "./provider.js";
 import { useFeature, useFormat } from "./settings.js";
-import { useConversations } from "./use-conversations.js";
+import { listErrorText, useConversations } from "./use-conversations.js";
 import { useGrants } from "./use-grants.js";
 const pageRows = 100;
 /** The user's conversations, with previews and unread counts. */
@@ -22,7 +22,7 @@ export function ConversationList({ selected, onSelect, filter }) {
     const rows = inArchive ? archived : active;
     const archivedSum = (field) => archived.reduce((sum, row) => sum + ((row.muted_until ?? 0) > chat.now() ? 0 : (row[field] ?? 0)), 0);
     const empty = archived.length ? "allArchived" : status === "live" ? "noConversations" : "loading";
-    return (_jsxs("nav", { className: "chatnode chatnode-inbox", dir: format.dir, "aria-label": format.text("conversations"), children: [_jsx(Tools, { rows: all, onSelect: onSelect }), archived.length > 0 && (_jsxs("button", { type: "button", className: "chatnode-archived", "aria-pressed": inArchive, onClick: () => setInArchive(!inArchive), children: [_jsx(Icon, { icon: inArchive ? "back" : "archive" }), format.text("archived"), !inArchive && _jsx(Badges, { row: { unread: archivedSum("unread"), threads: archivedSum("threads") } })] })), _jsx("ul", { children: rows.slice(0, limit).map((row) => _jsx("li", { children: _jsx(Item, { row: row, selected: row.conv === selected, onSelect: onSelect }) }, row.conv)) }), rows.length > limit && (_jsx("button", { type: "button", className: "chatnode-link", onClick: () => setLimit(limit + pageRows), children: format.text("moreConversations") })), !rows.length && _jsx("p", { className: "chatnode-notice", children: error ? format.error(error) : format.text(empty) })] }));
+    return (_jsxs("nav", { className: "chatnode chatnode-inbox", dir: format.dir, "aria-label": format.text("conversations"), children: [_jsx(Tools, { rows: all, onSelect: onSelect }), archived.length > 0 && (_jsxs("button", { type: "button", className: "chatnode-archived", "aria-pressed": inArchive, onClick: () => setInArchive(!inArchive), children: [_jsx(Icon, { icon: inArchive ? "back" : "archive" }), format.text("archived"), !inArchive && _jsx(Badges, { row: { unread: archivedSum("unread"), threads: archivedSum("threads") } })] })), _jsx("ul", { className: "chatnode-reset", children: rows.slice(0, limit).map((row) => _jsx("li", { children: _jsx(Item, { row: row, selected: row.conv === selected, onSelect: onSelect }) }, row.conv)) }), rows.length > limit && (_jsx("button", { type: "button", className: "chatnode-link", onClick: () => setLimit(limit + pageRows), children: format.text("moreConversations") })), !rows.length && _jsx("p", { className: "chatnode-notice", children: error ? listErrorText(format, error) : format.text(empty) })] }));
 }
 function Tools({ rows, onSelect }) {
     const { Search: Finder = Search, NewConversation: Starter = NewConversation } = useComponents();

@@ -1,6 +1,6 @@
 "use client";
 import { jsx as _jsx, jsxs as _jsxs } from "react/jsx-runtime";
-import { useCallback, useEffect, useMemo } from "react";
+import { useCallback, useEffect, useMemo, useRef } from "react";
 import { timelineOf } from "../timeline.js";
 import { Composer } from "./composer.js";
 import { useComponents } from "./config.js";
@@ -10,6 +10,7 @@ import { Icon, IconButton } from "./icon-button.js";
 import { MessageList } from "./message-list.js";
 import { useChat } from "./provider.js";
 import { useFeature, useFormat } from "./settings.js";
+import { useEscape } from "./use-escape.js";
 import { useOpenThread, useUnreadTargets } from "./use-navigation.js";
 import { usePaneFocus } from "./use-pane-focus.js";
 import { useRequest } from "./use-request.js";
@@ -37,11 +38,14 @@ function UnreadLinks({ conv, onOpenThread }) {
     const [format, { findReply, showMention }, { run, busy, error }] = [useFormat(), useUnreadTargets(conv), useRequest()];
     if (!findReply && !showMention)
         return null;
-    return (_jsxs("div", { className: "chatnode-unread-links", "aria-busy": busy, children: [findReply && _jsxs("button", { type: "button", onClick: () => run(findReply, onOpenThread), children: [_jsx(Icon, { icon: "thread" }), format.text("newReplies")] }), showMention && _jsxs("button", { type: "button", onClick: () => run(showMention), children: [_jsx(Icon, { icon: "at" }), format.text("mentioned")] }), error && _jsx("p", { className: "chatnode-error", role: "alert", children: format.error(error) })] }));
+    const link = (icon, label, onClick) => (_jsxs("button", { type: "button", className: "chatnode-reset", onClick: onClick, children: [_jsx(Icon, { icon: icon }), label] }));
+    return (_jsxs("div", { className: "chatnode-unread-links", "aria-busy": busy, children: [findReply && link("thread", format.text("newReplies"), () => run(findReply, onOpenThread)), showMention && link("at", format.text("mentioned"), () => run(showMention)), error && _jsx("p", { className: "chatnode-error", role: "alert", children: format.error(error) })] }));
 }
 /** A message with its replies, and a composer for more. Escape closes it. */
 export function Thread({ conv, root, onClose }) {
     const { MessageList: List = MessageList, Composer: Input = Composer } = useComponents();
     const format = useFormat();
-    return (_jsxs("section", { className: "chatnode chatnode-pane chatnode-thread", dir: format.dir, "aria-label": format.text("thread"), onKeyDown: (event) => event.key === "Escape" && !event.isDefaultPrevented() && !event.nativeEvent.isComposing && onClose(), children: [_jsxs("div", { className: "chatnode-header", children: [_jsx("h2", { children: format.text("thread") }), _jsx(IconButton, { icon: "close", label: format.text("closeThread"), onClick: onClose })] }), _jsx(List, { conv: conv, root: root }), _jsx(Input, { conv: conv, root: root, autoFocus: true })] }));
+    const element = useRef(null);
+    const onKeyDown = useEscape(element, () => onClose);
+    return (_jsxs("section", { ref: element, className: "chatnode chatnode-pane chatnode-thread", dir: format.dir, "aria-label": format.text("thread"), onKeyDown: onKeyDown, children: [_jsxs("div", { className: "chatnode-header", children: [_jsx("h2", { className: "chatnode-reset", children: format.text("thread") }), _jsx(IconButton, { icon: "close", label: format.text("closeThread"), onClick: onClose })] }), _jsx(List, { conv: conv, root: root }), _jsx(Input, { conv: conv, root: root, autoFocus: true })] }));
 }

@@ -4,6 +4,7 @@ import { jsx as _jsx, jsxs as _jsxs } from "react/jsx-runtime";
 import { useLayoutEffect, useRef } from "react";
 import { IconButton } from "./icon-button.js";
 import { useFormat } from "./settings.js";
+import { useEscape } from "./use-escape.js";
 const margin = 8; // px between a popover and the edge of the window
 /** Returns the props of a modal `dialog` element, which returns the focus to its opener when it unmounts. */
 export function useModal(onClose) {
@@ -23,7 +24,7 @@ export function useModal(onClose) {
     return {
         ref,
         onCancel: (event) => event.target === ref.current && close(event),
-        onKeyDown: (event) => event.key === "Escape" && !event.nativeEvent.isComposing && close(event),
+        onKeyDown: useEscape(ref, () => onClose),
         onPointerDown({ clientX: x, clientY: y, currentTarget }) {
             const { left, right, top, bottom } = currentTarget.getBoundingClientRect();
             pressedOutside.current = x < left || x > right || y < top || y > bottom;
@@ -34,7 +35,7 @@ export function useModal(onClose) {
 /** A modal dialog with a title and a close button. */
 export function Dialog({ title, className = "", onClose, children }) {
     const format = useFormat();
-    return (_jsxs("dialog", { ...useModal(onClose), className: `chatnode chatnode-dialog ${className}`, dir: format.dir, "aria-label": title, children: [_jsxs("div", { className: "chatnode-header", children: [_jsx("h2", { children: _jsx("span", { dir: "auto", children: title }) }), _jsx(IconButton, { icon: "close", label: format.text("close"), onClick: onClose })] }), _jsx("div", { className: "chatnode-dialog-body", children: children })] }));
+    return (_jsxs("dialog", { ...useModal(onClose), className: `chatnode chatnode-dialog ${className}`, dir: format.dir, "aria-label": title, children: [_jsxs("div", { className: "chatnode-header", children: [_jsx("h2", { className: "chatnode-reset", children: _jsx("span", { dir: "auto", children: title }) }), _jsx(IconButton, { icon: "close", label: format.text("close"), onClick: onClose })] }), _jsx("div", { className: "chatnode-dialog-body", children: children })] }));
 }
 /** A small modal panel below its anchor, or above it if there is no room below. */
 export function Popover({ anchor, label, className = "", onClose, children }) {

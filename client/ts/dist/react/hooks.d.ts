@@ -4,8 +4,9 @@
  * @packageDocumentation
  */
 export { ChatProvider, useChat, useConnection, useInbox, usePerson } from "./provider.js";
-export type { ChatProviderProps, ConnectionProps } from "./provider.js";
+export type { ChatProviderProps, ConnectionProps, OptionalUserProps } from "./provider.js";
 export { useAuthor, useConversationTitle, useName, useTypingText } from "./names.js";
+export { useBlocking, type Blocking } from "./use-blocking.js";
 export { useConversationActions, type ConversationActions } from "./use-conversation-actions.js";
 export { useConversations, useInboxItem, type Conversations, type InboxItem } from "./use-conversations.js";
 export { useMembers, type MembersView } from "./use-members.js";

@@ -5,6 +5,7 @@
  */
 export { ChatProvider, useChat, useConnection, useInbox, usePerson } from "./provider.js";
 export { useAuthor, useConversationTitle, useName, useTypingText } from "./names.js";
+export { useBlocking } from "./use-blocking.js";
 export { useConversationActions } from "./use-conversation-actions.js";
 export { useConversations, useInboxItem } from "./use-conversations.js";
 export { useMembers } from "./use-members.js";

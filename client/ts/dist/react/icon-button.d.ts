@@ -5,6 +5,7 @@ declare const paths: {
     attach: string;
     back: string;
     bell: string;
+    block: string;
     check: string;
     close: string;
     compose: string;

@@ -8,7 +8,7 @@ export function Menu({ items, children, ...popover }) {
         popover.onClose();
         item.run();
     };
-    return (_jsxs(Popover, { ...popover, children: [children, _jsx("div", { className: "chatnode-menu", role: "menu", "aria-label": popover.label, onKeyDown: moveFocus, children: items.map((item) => item && (_jsxs("button", { type: "button", role: "menuitem", "data-autofocus": true, "data-danger": item.danger || undefined, onClick: () => choose(item), children: [item.icon && _jsx(Icon, { icon: item.icon }), item.label] }, item.label))) })] }));
+    return (_jsxs(Popover, { ...popover, children: [children, _jsx("div", { className: "chatnode-menu", role: "menu", "aria-label": popover.label, onKeyDown: moveFocus, children: items.map((item) => item && (_jsxs("button", { type: "button", className: "chatnode-reset", role: "menuitem", "data-autofocus": true, "data-danger": item.danger || undefined, onClick: () => choose(item), children: [item.icon && _jsx(Icon, { icon: item.icon }), item.label] }, item.label))) })] }));
 }
 function moveFocus(event) {
     const buttons = [...event.currentTarget.querySelectorAll("button")];

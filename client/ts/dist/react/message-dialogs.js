@@ -8,16 +8,17 @@ const reasonMax = 1000; // characters
 /** Asks for confirmation before a message is deleted. */
 export function DeleteDialog({ onDelete, onClose }) {
     const format = useFormat();
-    return (_jsx(Confirmation, { title: format.text("deleteTitle"), action: format.text("deleteMessage"), request: onDelete, onDone: onClose, onClose: onClose, children: _jsx("p", { children: format.text("deleteWarning") }) }));
+    return (_jsx(Confirmation, { title: format.text("deleteTitle"), action: format.text("deleteMessage"), request: onDelete, onDone: onClose, onClose: onClose, children: _jsx("p", { className: "chatnode-reset", children: format.text("deleteWarning") }) }));
 }
 /** Asks for the reason of a report, and confirms that it was sent. */
 export function ReportDialog({ onReport, onClose }) {
     const format = useFormat();
     const [reason, setReason] = useState("");
     const [sent, setSent] = useState(false);
-    if (sent)
-        return _jsx(Dialog, { title: format.text("reportSent"), onClose: onClose, children: _jsx("p", { children: format.text("reportSentExplanation") }) }, "sent");
-    return (_jsxs(Confirmation, { title: format.text("reportTitle"), action: format.text("reportMessage"), request: () => onReport(reason), onDone: () => setSent(true), onClose: onClose, children: [_jsx("p", { children: format.text("reportExplanation") }), _jsxs("label", { className: "chatnode-reason", children: [format.text("reportReason"), _jsx("textarea", { className: "chatnode-input", dir: "auto", "data-autofocus": true, maxLength: reasonMax, value: reason, onChange: (e) => setReason(e.target.value) }), _jsx("small", { children: format.text("reportReasonHint") })] })] }));
+    if (sent) {
+        return (_jsx(Dialog, { title: format.text("reportSent"), onClose: onClose, children: _jsx("p", { className: "chatnode-reset", children: format.text("reportSentExplanation") }) }, "sent"));
+    }
+    return (_jsxs(Confirmation, { title: format.text("reportTitle"), action: format.text("reportMessage"), request: () => onReport(reason), onDone: () => setSent(true), onClose: onClose, children: [_jsx("p", { className: "chatnode-reset", children: format.text("reportExplanation") }), _jsxs("label", { className: "chatnode-reason", children: [format.text("reportReason"), _jsx("textarea", { className: "chatnode-input", dir: "auto", "data-autofocus": true, maxLength: reasonMax, value: reason, onChange: (e) => setReason(e.target.value) }), _jsx("small", { children: format.text("reportReasonHint") })] })] }));
 }
 function Confirmation({ title, action, request, onDone, onClose, children }) {
     const format = useFormat();

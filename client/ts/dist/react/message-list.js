@@ -30,7 +30,7 @@ function Rows({ conv, root, onOpenThread, timeline }) {
     const list = useRef(null);
     const { rows, target, highlighted, atLatest, away, onPosition, toLatest, loadOlder } = useRowWindow(conv, root, () => scroller.current.pin());
     useReading(conv, root, () => (isWatched(list.current) ? measureView(list.current.closest(".chatnode-scroller"), "data-end", atLatest) : undefined));
-    return (_jsxs(_Fragment, { children: [_jsxs(Scroller, { ref: scroller, label: format.text(root ? "thread" : "messages"), atLatest: atLatest, target: target, onPosition: onPosition, children: [_jsx("div", { className: "chatnode-older", children: loadOlder && _jsx("button", { type: "button", className: "chatnode-link", onClick: loadOlder, children: format.text("older") }) }), !rows.length && status !== "failed" && _jsx("p", { className: "chatnode-notice", children: format.text(status === "live" ? "noMessages" : "loading") }), _jsx("ol", { ref: list, children: rows.map(({ key, ...row }) => (_jsx(Row, { ...row, conv, root, onOpenThread, oneToOne: info?.member_count === 2, targeted: !!row.seq && row.seq === target?.seq, highlighted: row.seq === highlighted }, key))) }), offline && incomplete && atLatest && _jsx("p", { className: "chatnode-notice", children: format.text("incomplete") })] }), away && _jsx("button", { type: "button", className: "chatnode-latest", onClick: toLatest, children: format.text("latest") }), status === "live" && !hasNewer && _jsx(Announcement, { newest: messages.at(-1) })] }));
+    return (_jsxs(_Fragment, { children: [_jsxs(Scroller, { ref: scroller, label: format.text(root ? "thread" : "messages"), atLatest: atLatest, target: target, onPosition: onPosition, children: [_jsx("div", { className: "chatnode-older", children: loadOlder && _jsx("button", { type: "button", className: "chatnode-link", onClick: loadOlder, children: format.text("older") }) }), !rows.length && status !== "failed" && _jsx("p", { className: "chatnode-notice", children: format.text(status === "live" ? "noMessages" : "loading") }), _jsx("ol", { className: "chatnode-reset", ref: list, children: rows.map(({ key, ...row }) => (_jsx(Row, { ...row, conv, root, onOpenThread, oneToOne: info?.member_count === 2, targeted: !!row.seq && row.seq === target?.seq, highlighted: row.seq === highlighted }, key))) }), offline && incomplete && atLatest && _jsx("p", { className: "chatnode-notice", children: format.text("incomplete") })] }), away && _jsx("button", { type: "button", className: "chatnode-latest", onClick: toLatest, children: format.text("latest") }), status === "live" && !hasNewer && _jsx(Announcement, { newest: messages.at(-1) })] }));
 }
 /** Returns whether a person is at the page, and the list is not transparent. */
 function isWatched(list) {
@@ -48,7 +48,7 @@ export function UnreadMarker() {
 /** Lets screen readers announce the messages of other users as they arrive. */
 function Announcement({ newest }) {
     const text = useAnnouncement(newest);
-    return _jsx("div", { className: "chatnode-hidden", "aria-live": "polite", children: text && _jsx("p", { children: text }, newest.seq) });
+    return _jsx("div", { className: "chatnode-hidden", "aria-live": "polite", children: text && _jsx("p", { className: "chatnode-reset", children: text }, newest.seq) });
 }
 function Typing({ users }) {
     return _jsx("p", { className: "chatnode-typing", children: useTypingText(useFeature("typing") ? users : []) });

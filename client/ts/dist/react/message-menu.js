@@ -14,7 +14,7 @@ export function MessageMenu({ conv, anchor, offered, reactions, extraItems = [],
     const format = useFormat();
     const signs = useQuickReactions(conv);
     const isOwn = (sign) => reactions.some(({ text, own }) => own && sameReaction(text, sign));
-    const quick = offered.includes("react") && (_jsxs("div", { className: "chatnode-emoji-grid", role: "group", "aria-label": format.text("react"), children: [signs.map((emoji) => (_jsx("button", { type: "button", "aria-label": format.text("reactWith", { emoji }), "aria-pressed": isOwn(emoji), onClick: () => onPick(emoji), children: _jsx(Emoji, { conv: conv, sign: emoji }) }, emoji))), _jsx("button", { type: "button", "aria-label": format.text("moreEmoji"), onClick: () => onAction("react"), children: _jsx(Icon, { icon: "attach" }) })] }));
+    const quick = offered.includes("react") && (_jsxs("div", { className: "chatnode-emoji-grid", role: "group", "aria-label": format.text("react"), children: [signs.map((emoji) => (_jsx("button", { type: "button", className: "chatnode-reset", "aria-label": format.text("reactWith", { emoji }), "aria-pressed": isOwn(emoji), onClick: () => onPick(emoji), children: _jsx(Emoji, { conv: conv, sign: emoji }) }, emoji))), _jsx("button", { className: "chatnode-reset", type: "button", "aria-label": format.text("moreEmoji"), onClick: () => onAction("react"), children: _jsx(Icon, { icon: "attach" }) })] }));
     const items = offered
         .filter((action) => action !== "react")
         .map((action) => ({ label: format.text(actionTexts[action]), icon: icons[action], danger: action === "delete", run: () => onAction(action) }))

@@ -12,7 +12,7 @@ import { LinkCard } from "./link-card.js";
 import { useMessageOverlay } from "./message-overlay.js";
 import { MessageText } from "./message-text.js";
 import { useAuthor } from "./names.js";
-import { useChat } from "./provider.js";
+import { useChat, usePerson } from "./provider.js";
 import { Quote } from "./quote.js";
 import { Reactions } from "./reactions.js";
 import { useFeature, useFormat } from "./settings.js";
@@ -61,7 +61,8 @@ function Author({ user, entry, hidden }) {
     const { Avatar: Picture = Avatar } = useComponents();
     const [format, name, avatars] = [useFormat(), useAuthor(user), useFeature("avatars")];
     const webhook = webhookOf(entry);
-    return (_jsxs(_Fragment, { children: [avatars && !hidden && _jsx(Picture, { user: user, name: webhook?.name, size: 32 }), _jsxs("strong", { className: hidden ? "chatnode-hidden" : "chatnode-author", children: [_jsx("bdi", { children: webhook?.name ?? name }), webhook && _jsxs(_Fragment, { children: [" ", _jsx("span", { className: "chatnode-bot", children: format.text("bot") }), " ", _jsx("small", { dir: "auto", children: webhook.username })] })] })] }));
+    const { bot } = usePerson(user);
+    return (_jsxs(_Fragment, { children: [avatars && !hidden && _jsx(Picture, { user: user, name: webhook?.name, size: 32 }), _jsxs("strong", { className: hidden ? "chatnode-hidden" : "chatnode-author", children: [_jsx("bdi", { children: webhook?.name ?? name }), (webhook || bot) && _jsxs(_Fragment, { children: [" ", _jsx("span", { className: "chatnode-bot", children: format.text("bot") }), " ", _jsx("small", { dir: "auto", children: webhook?.username })] })] })] }));
 }
 function Content({ conv, message }) {
     const { MessageText: Text = MessageText } = useComponents();

@@ -20,9 +20,20 @@ export type ChatProviderProps = ({
 } | ConnectionProps) & {
     children?: ReactNode;
 };
+/** The props of {@link ChatProvider} in an application whose user may not be signed in. */
+export type OptionalUserProps = ({
+    client: Client | null | undefined;
+} | (Omit<ConnectionProps, "user"> & {
+    user: string | null | undefined;
+})) & {
+    children?: ReactNode;
+};
 /**
  * Provides a client to the hooks and components below it, and starts it. A client that the provider created stops when it unmounts, and is
- * replaced when `url` or `user` changes. That also resets the state of the children. A `client` from the props keeps running.
+ * replaced when `url` or `user` changes. A `client` from the props keeps running.
+ *
+ * Without a user or a client, the children get a closed client that has no data. They keep their state when a user signs in, unless another
+ * user was signed in before.
  *
  * @example
  * ```tsx
@@ -31,6 +42,7 @@ export type ChatProviderProps = ({
  * </ChatProvider>
  * ```
  */
+export declare function ChatProvider(props: OptionalUserProps): ReactElement;
 export declare function ChatProvider(props: ChatProviderProps): ReactElement;
 /** Returns the client of the nearest {@link ChatProvider}. */
 export declare function useChat(): Client;

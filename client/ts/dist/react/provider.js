@@ -1,5 +1,5 @@
 "use client";
-import { createContext, createElement, useCallback, useContext, useEffect, useMemo, useRef, useState, useSyncExternalStore } from "react";
+import { createContext, createElement, useCallback, useContext, useEffect, useMemo, useState, useSyncExternalStore } from "react";
 import { reportIdleness } from "../activity.js";
 import { createClient } from "../create.js";
 import { inboxOf } from "../state/inbox.js";
@@ -8,52 +8,49 @@ import { peopleOf } from "../state/people.js";
 const initialInbox = { status: "loading", rows: [], unread: 0 };
 const initialConnection = { phase: "connecting", since: 0 };
 const ClientContext = /* @__PURE__ */ createContext(undefined);
-/**
- * Provides a client to the hooks and components below it, and starts it. A client that the provider created stops when it unmounts, and is
- * replaced when `url` or `user` changes. That also resets the state of the children. A `client` from the props keeps running.
- *
- * @example
- * ```tsx
- * <ChatProvider url="http://127.0.0.1:7400" user="ann" token={fetchToken} storage={new BrowserStorage()}>
- *   <Chat />
- * </ChatProvider>
- * ```
- */
-export function ChatProvider(props) {
-    const { client, children } = props;
-    useEffect(() => client?.start(), [client]);
-    useEffect(() => client && reportIdleness(client), [client]);
-    if (props.client)
-        return createElement(ClientContext.Provider, { value: client, key: keyOf(props.client) }, children);
-    if (!props.url || !props.user)
-        throw new Error("ChatProvider requires either client, or url and user. Render it once the user is known.");
-    return createElement(OwnClient, { ...props, key: `${props.user} ${String(props.url)}` });
-}
-const keys = new WeakMap();
-let lastKey = 0;
-function keyOf(client) {
-    if (!keys.has(client))
-        keys.set(client, ++lastKey);
-    return keys.get(client);
-}
-function OwnClient({ url, token, children, ...options }) {
-    const latest = useRef(token);
-    const [client] = useState(() => {
-        const current = (refused) => (typeof latest.current === "function" ? latest.current(refused) : latest.current);
-        return createClient(url, { ...options, token: token === undefined ? undefined : current });
-    });
+export function ChatProvider({ children, ...props }) {
+    const { client: given, url, user, token } = props;
+    if (!url && !("client" in props))
+        throw new Error("ChatProvider requires either client, or url and user.");
+    const identity = given ?? (url && user ? `${user} ${String(url)}` : undefined);
+    const [held, hold] = useState(() => provide(props, identity));
+    if (held.identity !== identity)
+        hold(provide(props, identity, held));
+    const { client, latest } = held;
     useEffect(() => {
-        const replaced = typeof token === "string" && token !== latest.current;
-        latest.current = token;
+        if (!latest)
+            return;
+        const replaced = typeof token === "string" && token !== latest.token;
+        latest.token = token;
         if (replaced && client.state.phase !== "online")
             client.reconnect();
-    }, [client, token]);
+    }, [client, latest, token]);
     useEffect(() => {
+        if (!held.identity)
+            return undefined;
         client.start();
-        return () => client.stop();
-    }, [client]);
-    useEffect(() => reportIdleness(client), [client]);
-    return createElement(ClientContext.Provider, { value: client }, children);
+        const stopReporting = reportIdleness(client);
+        return () => {
+            stopReporting();
+            if (latest)
+                client.stop();
+        };
+    }, [held]);
+    return createElement(ClientContext.Provider, { value: client, key: held.generation }, children);
+}
+function provide({ url, token, client: _, ...options }, identity, old) {
+    const replacesUser = !!identity && !!old?.signedIn && identity !== old.signedIn;
+    const common = { identity, signedIn: identity ?? old?.signedIn, generation: (old?.generation ?? 0) + Number(replacesUser) };
+    if (typeof identity === "object")
+        return { ...common, client: identity };
+    if (!identity) {
+        const client = createClient("http://localhost", { token: "none" });
+        client.close();
+        return { ...common, client };
+    }
+    const latest = { token };
+    const current = (refused) => (typeof latest.token === "function" ? latest.token(refused) : latest.token);
+    return { ...common, latest, client: createClient(url, { ...options, token: token === undefined ? undefined : current }) };
 }
 /** Returns the client of the nearest {@link ChatProvider}. */
 export function useChat() {

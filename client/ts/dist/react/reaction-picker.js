@@ -22,5 +22,5 @@ export function ReactionPicker({ conv, anchor, onPick, onClose }) {
 }
 const Section = /* @__PURE__ */ memo(function Section({ conv, id, emoji, first }) {
     const format = useFormat();
-    return (_jsxs(_Fragment, { children: [id && _jsx("h3", { children: format.text(`emoji.${id}`) }), _jsx("div", { className: "chatnode-emoji-grid", translate: "no", children: emoji.map((one, i) => (_jsx("button", { type: "button", value: one.sign, tabIndex: first && !i ? 0 : -1, "aria-label": emojiLabel(one), title: emojiLabel(one), children: one.sign[0] === ":" ? _jsx(Emoji, { conv: conv, sign: one.sign }) : one.sign }, one.sign))) })] }));
+    return (_jsxs(_Fragment, { children: [id && _jsx("h3", { children: format.text(`emoji.${id}`) }), _jsx("div", { className: "chatnode-emoji-grid", translate: "no", children: emoji.map((one, i) => (_jsx("button", { type: "button", className: "chatnode-reset", value: one.sign, tabIndex: first && !i ? 0 : -1, "aria-label": emojiLabel(one), title: emojiLabel(one), children: one.sign[0] === ":" ? _jsx(Emoji, { conv: conv, sign: one.sign }) : one.sign }, one.sign))) })] }));
 });

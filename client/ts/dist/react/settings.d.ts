@@ -8,6 +8,7 @@ export interface Features {
     leave?: boolean;
     mute?: boolean;
     archive?: boolean;
+    block?: boolean;
     threads?: boolean;
     typing?: boolean;
     receipts?: boolean;

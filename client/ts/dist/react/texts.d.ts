@@ -41,6 +41,8 @@ export declare const defaultTexts: {
     writeReply: string;
     send: string;
     attach: string;
+    attachFile: string;
+    camera: string;
     removeFile: string;
     download: string;
     downloadFailed: string;
@@ -334,6 +336,13 @@ export declare const defaultTexts: {
     unmute?: string | undefined;
     archive?: string | undefined;
     unarchive?: string | undefined;
+    block?: string | undefined;
+    blockUser?: string | undefined;
+    blockTitle?: string | undefined;
+    blockExplanation?: string | undefined;
+    blockedUser?: string | undefined;
+    unblock?: string | undefined;
+    unblockUser?: string | undefined;
     leave?: string | undefined;
     leaveTitle?: string | undefined;
     leaveWarning?: string | undefined;

@@ -1,6 +1,8 @@
+import type { ChatError } from "../errors.js";
 import type { FeedRow } from "../protocol.js";
 import type { InboxFilter } from "../state/inbox-filter.js";
 import type { InboxState } from "../state/inbox.js";
+import type { Format } from "./texts.js";
 /** The result of {@link useConversations}. */
 export interface Conversations extends InboxState {
     /** The rows of the main list. It includes an archived conversation while that has an unread mention. */
@@ -22,6 +24,8 @@ export interface InboxItem {
 }
 /** Like `useInbox`, but separates the conversations that the user has archived. */
 export declare function useConversations(filter?: InboxFilter): Conversations;
+/** Explains why the list cannot be read. An invalid filter is the developer's mistake, which only the error's own message describes. */
+export declare const listErrorText: (format: Format, error: ChatError) => string;
 /** Returns whether a conversation is muted, and renders again when the mute expires. */
 export declare function useMuted(row: FeedRow | null | undefined): boolean;
 /** Returns the texts of a row of the inbox. The conversation that is `open` shows its last message instead of its draft. */

@@ -18,6 +18,8 @@ export function useConversations(filter) {
         return { ...inbox, rows, active, archived: rows.filter((row) => archives && row.archived) };
     }, [inbox, closed, archives]);
 }
+/** Explains why the list cannot be read. An invalid filter is the developer's mistake, which only the error's own message describes. */
+export const listErrorText = (format, error) => (error.code === "invalid" ? error.message : format.error(error));
 /** Returns whether a conversation is muted, and renders again when the mute expires. */
 export function useMuted(row) {
     const left = (row?.muted_until ?? 0) - useChat().now();

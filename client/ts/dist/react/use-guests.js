@@ -13,8 +13,9 @@ export function useGuests(draft, timeline) {
     useEffect(() => watchGuests(chat, draft.conv, (present) => setWithGuests(present ? draft : undefined), draft), [chat, draft, members]);
     return withGuests === draft;
 }
-/** Returns the label "Guest" for a guest, and "" for anyone else. */
-export function useGuestLabel(user) {
+/** Returns the label "Bot" or "Guest", or "" for anyone else. */
+export function useUserLabel(user) {
     const format = useFormat();
-    return usePerson(user).guest ? format.text("guest") : "";
+    const { bot, guest } = usePerson(user);
+    return bot ? format.text("bot") : guest ? format.text("guest") : "";
 }

@@ -6,7 +6,7 @@ import { isCrowded } from "../state/membership.js";
 import { recentSenders, rosterOf } from "../compose/audience.js";
 import { groupHints, reachLookup, writingMaxAge } from "../compose/group-hints.js";
 import { membershipLookup, mentionHints } from "../compose/hints.js";
-import { matchesName, needsMemberSearch, suggestMentions } from "../compose/suggestions.js";
+import { isKey, matchesName, needsMemberSearch, suggestMentions } from "../compose/suggestions.js";
 import { lookUpPeople } from "../search/people.js";
 import { peopleOf } from "../state/people.js";
 import { useChat, useConnection } from "./provider.js";
@@ -71,7 +71,7 @@ export function useSuggestions(audience, query, everyone) {
             return { ...one, name: `@${one.key}`, handle: format.text(one.everyone === "all" ? "mentionAll" : "mentionHere") };
         const handle = labels.handle(one.user);
         const name = labels.get(one.user).replace(` (${handle})`, "");
-        return { ...one, name, handle: handle === name ? "" : handle };
+        return { ...one, name, handle: handle === name || (name === labels.get(one.user) && isKey(handle, name)) ? "" : handle };
     });
 }
 /** Returns the notes about the mentions in a text. */

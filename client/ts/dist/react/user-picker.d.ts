@@ -13,8 +13,8 @@ interface UserPickerProps {
     without?: string[];
     onChange(this: void, value: Picked): void;
 }
-/** Marks a user who is a guest. */
-export declare function GuestLabel({ user }: {
+/** Marks a bot or a guest. */
+export declare function UserLabel({ user }: {
     user: string;
 }): ReactElement | null;
 /** Picks users by name, ID or address. */

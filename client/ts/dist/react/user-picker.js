@@ -4,11 +4,11 @@ import { useId, useRef, useState } from "react";
 import { ConfiguredAvatar } from "./configured-avatar.js";
 import { IconButton } from "./icon-button.js";
 import { useFormat } from "./settings.js";
-import { useGuestLabel } from "./use-guests.js";
+import { useUserLabel } from "./use-guests.js";
 import { usePeopleSearch } from "./use-search.js";
-/** Marks a user who is a guest. */
-export function GuestLabel({ user }) {
-    const label = useGuestLabel(user);
+/** Marks a bot or a guest. */
+export function UserLabel({ user }) {
+    const label = useUserLabel(user);
     return label ? _jsxs("small", { children: ["\u00A0", label] }) : null;
 }
 /** Picks users by name, ID or address. */
@@ -42,5 +42,5 @@ export function UserPicker({ label, value: { people, text }, max = Infinity, wit
             return;
         event.preventDefault();
     };
-    return (_jsxs("div", { className: "chatnode-user-picker", children: [_jsx("label", { htmlFor: id, children: label }), _jsx("ul", { className: "chatnode-picked", children: people.map(({ user, name, found }) => (_jsxs("li", { children: [_jsx("bdi", { children: name }), found && _jsx(GuestLabel, { user: user }), _jsx(IconButton, { icon: "close", label: format.text("removeUser", { name }), onClick: () => change(people.filter((one) => one.user !== user), text) })] }, user))) }), _jsx("input", { ref: input, id: id, className: "chatnode-input", value: text, readOnly: full, placeholder: format.text("nameOrUsername"), "data-autofocus": true, role: "combobox", "aria-expanded": offered.length > 0, "aria-controls": `${id}-list`, "aria-activedescendant": offered[at] && `${id}-${at}`, autoComplete: "off", autoCapitalize: "none", spellCheck: false, onChange: ({ target }) => change(people, target.value), onKeyDown: onKeyDown }), _jsx("ul", { id: `${id}-list`, role: "listbox", "aria-label": format.text("peopleSuggestions"), hidden: !offered.length, children: offered.map((person, i) => (_jsxs("li", { id: `${id}-${i}`, className: "chatnode-person", role: "option", "aria-selected": i === at, onClick: () => change([...people, person]), children: [person.found && _jsx(ConfiguredAvatar, { user: person.user }), _jsx("bdi", { children: person.name }), person.handle !== person.name && _jsx("small", { dir: "ltr", children: person.handle })] }, person.user))) }), _jsx("p", { className: "chatnode-note", role: "status", children: text.trim() && !offered.length && !search.waiting ? format.text("noPeople") : unconfirmed && format.text("namesNotFound", { names: unconfirmed }) })] }));
+    return (_jsxs("div", { className: "chatnode-user-picker", children: [_jsx("label", { htmlFor: id, children: label }), _jsx("ul", { className: "chatnode-picked", children: people.map(({ user, name, found }) => (_jsxs("li", { children: [_jsx("bdi", { children: name }), found && _jsx(UserLabel, { user: user }), _jsx(IconButton, { icon: "close", label: format.text("removeUser", { name }), onClick: () => change(people.filter((one) => one.user !== user), text) })] }, user))) }), _jsx("input", { ref: input, id: id, className: "chatnode-input", value: text, readOnly: full, placeholder: format.text("nameOrUsername"), "data-autofocus": true, role: "combobox", "aria-expanded": offered.length > 0, "aria-controls": `${id}-list`, "aria-activedescendant": offered[at] && `${id}-${at}`, autoComplete: "off", autoCapitalize: "none", spellCheck: false, onChange: ({ target }) => change(people, target.value), onKeyDown: onKeyDown }), _jsx("ul", { className: "chatnode-reset", id: `${id}-list`, role: "listbox", "aria-label": format.text("peopleSuggestions"), hidden: !offered.length, children: offered.map((person, i) => (_jsxs("li", { id: `${id}-${i}`, className: "chatnode-person", role: "option", "aria-selected": i === at, onClick: () => change([...people, person]), children: [person.found && _jsx(ConfiguredAvatar, { user: person.user }), _jsx("bdi", { children: person.name }), person.handle !== person.name && _jsx("small", { dir: "ltr", children: person.handle })] }, person.user))) }), _jsx("p", { className: "chatnode-note", role: "status", children: text.trim() && !offered.length && !search.waiting ? format.text("noPeople") : unconfirmed && format.text("namesNotFound", { names: unconfirmed }) })] }));
 }

@@ -7,6 +7,7 @@ import { bars } from "../media/waveform.js";
 import { fieldNear } from "./composer-field.js";
 import { IconButton } from "./icon-button.js";
 import { useFeature, useFormat } from "./settings.js";
+import { useEscape } from "./use-escape.js";
 import { usePermissions } from "./use-permissions.js";
 import { useVoiceRecorder } from "./use-voice-recorder.js";
 /** The button that records a voice note. During a recording, its controls cover the composer. */
@@ -28,11 +29,6 @@ function Recording({ ms, levels, stop }) {
         bar.current.querySelector(".chatnode-send").focus();
         return () => field?.focus();
     }, []);
-    const onKeyDown = (event) => {
-        if (event.key !== "Escape")
-            return;
-        event.stopPropagation();
-        stop(true);
-    };
+    const onKeyDown = useEscape(bar, () => () => stop(true));
     return (_jsxs("div", { ref: bar, className: "chatnode-recorder", role: "group", "aria-label": format.text("recording"), onKeyDown: onKeyDown, children: [_jsx(IconButton, { icon: "trash", label: format.text("deleteRecording"), onClick: () => stop(false) }), _jsx("span", { role: "timer", dir: "ltr", children: formatDuration(ms) }), _jsx("div", { className: "chatnode-wave", children: _jsx("svg", { viewBox: `0 0 ${3 * levelsShown} 24`, preserveAspectRatio: "xMaxYMid slice", "aria-hidden": "true", children: _jsx("path", { d: bars(levels, levelsShown - levels.length) }) }) }), _jsx(IconButton, { icon: "send", label: format.text("sendVoiceNote"), onClick: () => stop(true, true) })] }));
 }

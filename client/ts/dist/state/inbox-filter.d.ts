@@ -1,12 +1,15 @@
 import { ChatError } from "../errors.js";
 import type { FeedRow, Kind } from "../protocol.js";
-type Value = string | number | boolean | null;
+type Value = string | number | boolean | null | Conditions;
+interface Conditions {
+    [field: string]: Value | readonly Value[] | undefined;
+}
 /** Selects the conversations that meet all of the given conditions. */
 export interface InboxFilter {
     /** If true, selects conversations that have unread messages or threads, or are marked as unread. */
     unread?: boolean;
     kind?: Kind;
-    /** The required values of top-level custom data fields. A list accepts any of its values, and null matches a missing field. */
+    /** The required values of custom data fields. A list accepts any of its values, null matches a missing field, and an object has nested fields. */
     data?: Record<string, Value | readonly Value[] | undefined>;
     /** Selects the conversations with these IDs. */
     convs?: readonly string[];

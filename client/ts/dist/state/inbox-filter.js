@@ -1,6 +1,7 @@
 import { ChatError } from "../errors.js";
 import { bytesOf } from "../socket.js";
 const dataBytesMax = 1024;
+const isObject = (value) => !!value && typeof value === "object" && !Array.isArray(value);
 /** The key of a filter without conditions. */
 export const unfiltered = "{}";
 /** Returns the filter as JSON that does not depend on the order of its fields. */
@@ -12,20 +13,28 @@ export function keyOf({ unread, kind, data, convs, ...unknown }) {
 export function errorIn(filter) {
     const { kind = "group", data = {} } = filter;
     const unknown = Object.keys(filter).find((name) => !/^(unread|kind|data|convs)$/.test(name));
-    const isValid = (values) => values.length && values.every((value) => value === null || typeof value !== "object");
+    const isValid = (condition) => {
+        const values = isObject(condition) ? Object.values(condition) : [condition].flat();
+        return values.length > 0 && values.every(isObject(condition) ? isValid : (value) => value === null || typeof value !== "object");
+    };
     const invalid = (problem) => new ChatError("invalid", `invalid inbox filter: ${problem}`);
     if (unknown)
         return invalid(`unknown field "${unknown}"; use unread, kind, data or convs`);
     if (!/^(direct|group|channel)$/.test(kind))
         return invalid("kind must be direct, group or channel");
-    if (!Object.values(data).every((value) => isValid([value].flat())))
-        return invalid("data values must be scalars or non-empty lists of them");
+    if (!Object.values(data).every(isValid))
+        return invalid("data values must be scalars, non-empty lists of scalars, or objects with such values");
     return bytesOf(JSON.stringify(data), dataBytesMax) > dataBytesMax ? invalid(`data must be at most ${dataBytesMax} bytes long`) : undefined;
 }
 /** Returns whether a row matches a filter, by the same rules as the server. */
 export function matches({ unread, kind, data, convs }, row) {
     if ((unread && !row.unread && !row.threads && !row.marked_unread) || (kind && kind !== row.kind) || (convs && !convs.includes(row.conv)))
         return false;
-    const stored = (name) => Object.getOwnPropertyDescriptor(row.data ?? {}, name)?.value ?? null;
-    return !data || Object.entries(data).every(([name, values]) => [values].flat().includes(stored(name)));
+    return !data || meets(row.data, data);
+}
+function meets(data, conditions) {
+    return Object.entries(conditions).every(([name, condition]) => {
+        const stored = (isObject(data) ? Object.getOwnPropertyDescriptor(data, name)?.value : null) ?? null;
+        return isObject(condition) ? meets(stored, condition) : [condition].flat().includes(stored);
+    });
 }

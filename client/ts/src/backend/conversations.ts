@@ -1,8 +1,9 @@
-import { errorOf } from "../errors.js";
+import { ChatError, errorOf } from "../errors.js";
 import { newID, randomHex } from "../ids.js";
 import type { CreateOptions } from "../options.js";
 import type { FoundMembers } from "../people.js";
-import type { Ack, Change, Info, Kind, Settings } from "../protocol.js";
+import type { Ack, Change, Data, Info, Kind, Settings } from "../protocol.js";
+import type { InboxFilter } from "../state/inbox-filter.js";
 import { path, type Requester } from "./request.js";
 
 /** An item of {@link Conversations.list}. */
@@ -15,6 +16,8 @@ export interface ListedConversation {
   msg_no: number;
   /** The time of the latest entry, in Unix milliseconds. */
   time: number;
+  /** The custom data. Requires feature level 8. */
+  data?: Data;
 }
 
 /** Manages conversations and their members, without being a member. Use it as `backend.conversations`. */
@@ -50,12 +53,14 @@ export class Conversations {
     return this.api.request("DELETE", path`/v1/conversations/${conv}`, { key: newID() });
   }
 
-  /** Yields every conversation of the cluster, in no particular order. */
-  async *list(): AsyncGenerator<ListedConversation> {
-    type Page = { conversations: ListedConversation[]; page?: string };
+  /** Yields every conversation of the cluster, in no particular order. `data` selects them as in an inbox filter, and requires feature level 8. */
+  async *list(filter?: Pick<InboxFilter, "data">): AsyncGenerator<ListedConversation> {
+    type Page = { conversations: ListedConversation[]; page?: string; filtered?: boolean };
+    const data = filter?.data && JSON.stringify(filter.data);
     let page: string | undefined;
     do {
-      const found: Page = await this.api.request("GET", "/v1/admin/conversations", { query: { limit: 200, page }, asApp: true });
+      const found: Page = await this.api.request("GET", "/v1/admin/conversations", { query: { limit: 200, page, data }, asApp: true });
+      if (data && !found.filtered) throw new ChatError("invalid", "the server cannot filter all conversations; upgrade it to feature level 8");
       yield* found.conversations;
       page = found.page;
     } while (page);

@@ -64,10 +64,14 @@ export function matchesName(text: string, query: string): boolean {
   return (words + words.replace(/[\p{P}|]/gu, " ")).includes(/^\p{Lo}/u.test(query) ? query : ` ${query}`);
 }
 
+/** Returns whether a user ID is a database key rather than a handle. Such a key has digits or mixed case, and does not begin like the name. */
+export const isKey = (user: string, name: string): boolean =>
+  isOpaque(user) || (/\d|[a-z].*[A-Z]/.test(user) && !user.includes("@") && !fold(user).startsWith(fold(name).slice(0, 3)));
+
 /** Returns how to write a mention. The display name replaces an ID that means nothing to people, unless it could refer to another member. */
 function spell(user: string, audience: Audience): string {
   const name = audience.profile(user)?.name;
-  if (!name || !isOpaque(user) || !rosterOf(audience).complete || everyoneWords.includes(name.toLowerCase())) return user;
+  if (!name || !isKey(user, name) || !rosterOf(audience).complete || everyoneWords.includes(name.toLowerCase())) return user;
   const [mention] = findMentions(`@${name} `, mentionable(audience));
   return mention?.user === user && mention.to === name.length + 1 ? name : user;
 }

@@ -34,6 +34,8 @@ declare module "expo-image-manipulator" {
 declare module "expo-image-picker" {
   export interface ImagePickerAsset { uri: string; width: number; height: number; fileName?: string | null; mimeType?: string }
   interface Options { allowsMultipleSelection: boolean; selectionLimit: number }
+  export function launchCameraAsync(): Promise<{ assets: ImagePickerAsset[] | null }>;
+  export function requestCameraPermissionsAsync(): Promise<{ granted: boolean }>;
   export function launchImageLibraryAsync(options: Options): Promise<{ assets: ImagePickerAsset[] | null }>;
 }
 
@@ -52,5 +54,7 @@ declare module "expo-notifications" {
   export function getPresentedNotificationsAsync(): Promise<Notification[]>;
   export function requestPermissionsAsync(): Promise<{ granted: boolean }>;
   export function setBadgeCountAsync(count: number): Promise<boolean>;
+  type Behavior = Record<"shouldShowBanner" | "shouldShowList" | "shouldPlaySound" | "shouldSetBadge", boolean>;
+  export function setNotificationHandler(handler: { handleNotification(notification: Notification): Promise<Behavior> }): void;
   export function setNotificationChannelAsync(id: string, channel: { name: string; importance: AndroidImportance }): Promise<unknown>;
 }

@@ -1,6 +1,7 @@
 import { ImageManipulator, SaveFormat, type ImageRef } from "expo-image-manipulator";
-import { launchImageLibraryAsync, type ImagePickerAsset } from "expo-image-picker";
+import { launchCameraAsync, launchImageLibraryAsync, requestCameraPermissionsAsync, type ImagePickerAsset } from "expo-image-picker";
 import type { FileSource } from "../blob.js";
+import { ChatError } from "../errors.js";
 import { photoScale, previewScale } from "../media/scale.js";
 
 const selectionLimit = 10;
@@ -9,7 +10,18 @@ const previewQuality = 0.6;
 
 /** Lets the user choose photos, and returns scaled copies that every browser can display. Encoding them again drops their metadata. */
 export async function pickPhotos(): Promise<FileSource[]> {
-  const { assets } = await launchImageLibraryAsync({ allowsMultipleSelection: true, selectionLimit });
+  return prepared((await launchImageLibraryAsync({ allowsMultipleSelection: true, selectionLimit })).assets);
+}
+
+/** Like {@link pickPhotos}, with the camera. */
+export async function takePhoto(): Promise<FileSource[]> {
+  if (!(await requestCameraPermissionsAsync()).granted) {
+    throw Object.assign(new ChatError("forbidden", "the app may not use the camera"), { reason: "camera_blocked" });
+  }
+  return prepared((await launchCameraAsync()).assets);
+}
+
+async function prepared(assets: ImagePickerAsset[] | null): Promise<FileSource[]> {
   const photos: FileSource[] = [];
   // One at a time, because ten decoded photos do not fit in memory. The SDK removes the location from a file that cannot be decoded.
   for (const asset of assets ?? []) photos.push(asset.mimeType === "image/gif" ? original(asset) : await converted(asset).catch(() => original(asset)));

@@ -1,5 +1,6 @@
 import { useEffect, useRef, type ReactElement, type ReactNode } from "react";
 import { Platform, ScrollView, StyleSheet, TextInput, View } from "react-native";
+import type { FileSource } from "../blob.js";
 import type { FileUpload } from "../media/file-upload.js";
 import { kindOf } from "../media/kinds.js";
 import { plainLine } from "../messages/blocks.js";
@@ -7,6 +8,7 @@ import { editTitle, hintText, limitText, slowModeText } from "../react/composer-
 import { useName } from "../react/names.js";
 import { useChat, useConnection } from "../react/provider.js";
 import { useFormat } from "../react/settings.js";
+import { useBlocking } from "../react/use-blocking.js";
 import { useComposer, type ComposerView } from "../react/use-composer.js";
 import { useRequest } from "../react/use-request.js";
 import { useThread } from "../react/use-timeline.js";
@@ -24,9 +26,15 @@ export interface ComposerProps {
   root?: number;
 }
 
+const pickers = [
+  { source: "pickPhotos", icon: "add", name: "attach" },
+  { source: "takePhoto", icon: "camera", name: "camera" },
+  { source: "pickFiles", icon: "file", name: "attachFile" },
+] as const;
+
 /** The field for a new message or an edit, with mention suggestions and photos. Its draft survives a restart. */
 export function Composer({ conv, root = 0 }: ComposerProps): ReactElement {
-  const [format, colors, direction, { pickPhotos }, picking] = [useFormat(), useColors(), useDirection(), useDevice(), useRequest()];
+  const [format, colors, direction, device, picking] = [useFormat(), useColors(), useDirection(), useDevice(), useRequest()];
   const [composer, { tray, uploads, enabled }, timeline] = [useComposer(conv, root), useTray(conv, root), useThread(conv, root)];
   const { text, editing, quote, suggestions, charactersLeft, slowMs } = composer;
   const field = useRef<TextInput>(null);
@@ -35,10 +43,12 @@ export function Composer({ conv, root = 0 }: ComposerProps): ReactElement {
     const timer = target && setTimeout(() => field.current?.focus()); // after the menu has closed and returned the focus
     return () => clearTimeout(timer);
   }, [target]);
-  if (!composer.canPost) return <Notice text={!!timeline.info && !timeline.error && format.text("readOnly")} />;
+  if (!composer.canPost) return <>{!!timeline.info && !timeline.error && <ReadOnly conv={conv} />}</>;
 
   const label = format.text(root ? "writeReply" : "write");
   const error = composer.error ?? picking.error;
+  const attach = (pick: () => Promise<FileSource[]>) => picking.run(async () => tray.add(await pick()));
+  const offered = enabled && !editing ? pickers.filter(({ source }) => device[source]).slice(0, text ? 1 : undefined) : []; // a text needs the room
   const onChangeText = (next: string) => composer.setText(next, caretAfter(text, next));
   return (
     <View style={[styles.composer, { borderColor: colors.border }]}>
@@ -52,9 +62,9 @@ export function Composer({ conv, root = 0 }: ComposerProps): ReactElement {
       {charactersLeft !== undefined && <Notice error={charactersLeft < 0} text={limitText(format, charactersLeft)} />}
       <Notice error text={error && format.error(error)} />
       <View style={styles.row}>
-        {enabled && pickPhotos && !editing && (
-          <IconButton icon="add" label={format.text("attach")} disabled={picking.busy} onPress={() => picking.run(async () => tray.add(await pickPhotos()))} />
-        )}
+        {offered.map(({ source, icon, name }) => (
+          <IconButton key={source} icon={icon} label={format.text(name)} disabled={picking.busy} onPress={() => attach(device[source]!)} />
+        ))}
         <TextInput
           ref={field} multiline value={text} aria-label={label} placeholder={slowMs ? slowModeText(format, slowMs) : label} placeholderTextColor={colors.muted}
           {...(Platform.OS === "web" && { rows: text.split("\n").length, dir: text ? "auto" : direction })}
@@ -68,6 +78,13 @@ export function Composer({ conv, root = 0 }: ComposerProps): ReactElement {
       </View>
     </View>
   );
+}
+
+function ReadOnly({ conv }: { conv: string }): ReactElement {
+  const format = useFormat();
+  const { other, blocked } = useBlocking(conv);
+  const name = useName(other);
+  return <Notice text={blocked ? format.text("blockedUser", { name }) : format.text("readOnly")} />;
 }
 
 /** Estimates the caret as the end of the word that has changed, because phones report it separately from the text, and in either order. */

@@ -2,7 +2,7 @@ import { memo, useState, type ReactElement, type ReactNode } from "react";
 import { FlatList } from "react-native";
 import type { FeedRow } from "../protocol.js";
 import { useFeature, useFormat } from "../react/settings.js";
-import { useConversations } from "../react/use-conversations.js";
+import { listErrorText, useConversations } from "../react/use-conversations.js";
 import { useGrants } from "../react/use-grants.js";
 import type { InboxFilter } from "../state/inbox-filter.js";
 import { useComponents } from "./config.js";
@@ -55,7 +55,7 @@ function Inbox({ onSelect, filter, actions }: ConversationListProps): ReactEleme
         {actions}
       </Bar>
       <ConnectionStatus />
-      {!active.length && <Notice text={error ? format.error(error) : format.text(whyEmpty)} />}
+      {!active.length && <Notice text={error ? listErrorText(format, error) : format.text(whyEmpty)} />}
       {listOf(active, archived.length ? <MenuItem color="accent" label={format.text("archived")} onPress={() => setPage("archive")} /> : undefined)}
     </Stack>
   );

@@ -4,6 +4,7 @@ import { partnerOf } from "../names.js";
 import { useConversationTitle } from "../react/names.js";
 import { useChat } from "../react/provider.js";
 import { useFeature, useFormat } from "../react/settings.js";
+import { useBlocking } from "../react/use-blocking.js";
 import { useConversationActions } from "../react/use-conversation-actions.js";
 import { useOpenThread, useUnreadTargets, type ThreadTarget } from "../react/use-navigation.js";
 import { useGrants } from "../react/use-grants.js";
@@ -56,6 +57,7 @@ export function ConversationPages({ destination, onBack }: { destination: Destin
   const { Header: Top = Header, MessageList: List = MessageList, Composer: Input = Composer } = useComponents();
   const { Thread: Replies = Thread, Search: Finder = Search, Details: Options = Details } = useComponents();
   const [chat, grants, { hasMembers, setMuted, setArchived, leave }] = [useChat(), useGrants(), useConversationActions(conv)];
+  const { setBlocked } = useBlocking(conv);
   const [root, openThread] = useOpenThread(conv);
   const [page, setPage] = useState<"search" | "details">();
   const openRoot = useCallback((seq: number) => openThread({ root: seq }), [openThread]);
@@ -68,7 +70,7 @@ export function ConversationPages({ destination, onBack }: { destination: Destin
   useEffect(() => go(destination), [destination]);
   useBackButton(page || root ? undefined : onBack);
   const onSearch = useFeature("search") && grants.search ? () => setPage("search") : undefined;
-  const onDetails = hasMembers || setMuted || setArchived || leave ? () => setPage("details") : undefined;
+  const onDetails = hasMembers || setMuted || setArchived || setBlocked || leave ? () => setPage("details") : undefined;
   const pages = {
     search: <Finder conv={conv} onSelect={(_, seq) => go({ conv, seq })} onClose={close} />,
     details: <Options conv={conv} onClose={close} onLeft={onBack} />,

@@ -2,6 +2,7 @@ import { useState, type ReactElement } from "react";
 import { FlatList } from "react-native";
 import { useConversationTitle, useName } from "../react/names.js";
 import { useFormat } from "../react/settings.js";
+import { useBlocking } from "../react/use-blocking.js";
 import { useConversationActions } from "../react/use-conversation-actions.js";
 import { useMembers, type MembersView } from "../react/use-members.js";
 import { useRequest } from "../react/use-request.js";
@@ -20,7 +21,7 @@ export interface DetailsProps {
   onLeft?(this: void): void;
 }
 
-/** The screen on which the user sees the members of a conversation, and mutes, archives or leaves it. */
+/** The screen on which the user sees the members of a conversation, and mutes, archives or leaves it, or blocks the other user. */
 export function Details({ conv, onClose, onLeft = onClose }: DetailsProps): ReactElement {
   const [format, { row, info }, { run, busy, error }] = [useFormat(), useTimeline(conv), useRequest()];
   const { muted, archived, hasMembers, setMuted, setArchived, leave } = useConversationActions(conv);
@@ -34,6 +35,7 @@ export function Details({ conv, onClose, onLeft = onClose }: DetailsProps): Reac
       {hasMembers && <MenuItem label={format.text("memberCount", { count: info!.member_count })} onPress={() => setShowsMembers(true)} />}
       {setMuted && <MenuItem label={format.text(muted ? "unmute" : "mute")} disabled={busy} onPress={() => run(() => setMuted(!muted))} />}
       {setArchived && <MenuItem label={format.text(archived ? "unarchive" : "archive")} disabled={busy} onPress={() => run(() => setArchived(!archived))} />}
+      <BlockItem conv={conv} />
       {leave && <MenuItem color="danger" label={format.text("leave")} onPress={() => setLeaving(() => leave)} />}
       <Notice error text={error && format.error(error)} />
       {leaving && (
@@ -42,6 +44,28 @@ export function Details({ conv, onClose, onLeft = onClose }: DetailsProps): Reac
         </Sheet>
       )}
     </Page>
+  );
+}
+
+function BlockItem({ conv }: { conv: string }): ReactElement | null {
+  const format = useFormat();
+  const { other, blocked, setBlocked } = useBlocking(conv);
+  const name = useName(other);
+  const { run, busy, error } = useRequest();
+  const [asking, setAsking] = useState(false);
+  const close = () => setAsking(false);
+  if (!setBlocked) return null;
+  return (
+    <>
+      {blocked && <MenuItem label={format.text("unblockUser", { name })} disabled={busy} onPress={() => run(() => setBlocked(false))} />}
+      {!blocked && <MenuItem color="danger" label={format.text("blockUser", { name })} onPress={() => setAsking(true)} />}
+      <Notice error text={error && format.error(error)} />
+      {asking && (
+        <Sheet title={format.text("blockTitle", { name })} onClose={close}>
+          <Confirmation text={format.text("blockExplanation")} action={format.text("block")} request={() => setBlocked(true)} onDone={close} />
+        </Sheet>
+      )}
+    </>
   );
 }
 

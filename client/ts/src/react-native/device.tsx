@@ -16,6 +16,10 @@ export interface Destination {
 export interface Device {
   /** Lets the user choose photos or other files. It returns none if the user cancels. */
   pickPhotos?(this: void): Promise<FileSource[]>;
+  /** Like `pickPhotos`, with the camera. */
+  takePhoto?(this: void): Promise<FileSource[]>;
+  /** Like `pickPhotos`, for documents. */
+  pickFiles?(this: void): Promise<FileSource[]>;
   /** Puts a text on the clipboard. */
   copy?(this: void, text: string): unknown;
   /** Where a tapped notification or link leads. `Chat` opens each object once. */
@@ -26,8 +30,8 @@ const DeviceContext = /* @__PURE__ */ createContext<Device>({});
 
 /** Supplies the phone's functions in an app without Expo, or replaces some of those of `ExpoChatProvider`. */
 export function DeviceProvider({ children, ...own }: Device & { children?: ReactNode }): ReactElement {
-  const { pickPhotos, copy, destination } = { ...useDevice(), ...own };
-  const device = useMemo(() => ({ pickPhotos, copy, destination }), [pickPhotos, copy, destination]);
+  const { pickPhotos, takePhoto, pickFiles, copy, destination } = { ...useDevice(), ...own };
+  const device = useMemo(() => ({ pickPhotos, takePhoto, pickFiles, copy, destination }), [pickPhotos, takePhoto, pickFiles, copy, destination]);
   return <DeviceContext.Provider value={device}>{children}</DeviceContext.Provider>;
 }
 

@@ -6,7 +6,7 @@ import { attachmentsOf } from "../media/uploads.js";
 import { structureOf, threadOf, type Outgoing } from "../message.js";
 import { webhookOf } from "../messages/author.js";
 import { useAuthor } from "../react/names.js";
-import { useChat } from "../react/provider.js";
+import { useChat, usePerson } from "../react/provider.js";
 import { useFeature, useFormat } from "../react/settings.js";
 import { useDelayed } from "../react/use-connection-status.js";
 import { useMessageActions } from "../react/use-message.js";
@@ -53,6 +53,7 @@ export function Message(props: MessageProps): ReactElement {
   const stored = "seq" in message ? message : undefined;
   const sender = stored?.sender ?? chat.user;
   const [own, name, webhook] = [sender === chat.user, useAuthor(sender), webhookOf(stored?.entry)];
+  const { bot } = usePerson(sender);
   const files = attachmentsOf(chat, message);
   const photos = files.filter(({ attachment }) => views && kindOf(attachment) === "photo");
   const attempt = (action: Promise<unknown>) => void action.then(() => setError(undefined), setError);
@@ -73,7 +74,7 @@ export function Message(props: MessageProps): ReactElement {
         style={[styles.bubble, { backgroundColor: own ? colors.ownBubble : colors.bubble }]}
       >
         <LongPressContext.Provider value={openMenu}>
-          {!own && !continued && <Label size="small" bold>{webhook ? `${format.text("bot")} · ${webhook.name}` : name}</Label>}
+          {!own && !continued && <Label size="small" bold>{webhook || bot ? `${format.text("bot")} · ${webhook?.name ?? name}` : name}</Label>}
           {quotes && !!message.target && message.target !== root && !stored?.deleted && <Quoted conv={conv} seq={message.target} root={root} />}
           {files.map((file, i) => <File key={i} conv={conv} {...file} onOpen={photos.includes(file) ? open(photos.indexOf(file)) : undefined} />)}
           {stored?.deleted && <Label color="muted" style={styles.deleted}>{format.text("deleted")}</Label>}

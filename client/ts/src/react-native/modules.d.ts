@@ -66,7 +66,6 @@ declare module "react-native" {
     renderItem(info: { item: T }): ReactElement;
   }
 
-  export const View: ComponentType<ViewProps>;
   export const Text: ComponentType<TextProps>;
   export const Pressable: ComponentType<PressableProps>;
   export const FlatList: <T>(props: FlatListProps<T>) => ReactElement;
@@ -80,6 +79,9 @@ declare module "react-native" {
     supportedOrientations?: ("portrait" | "landscape")[];
     onRequestClose(): void;
   }>;
+  export class View extends Component<ViewProps> {
+    measureInWindow(callback: (x: number, y: number) => void): void;
+  }
   export class TextInput extends Component<TextInputProps> {
     focus(): void;
   }

@@ -2,7 +2,7 @@
 import { useState, type ReactElement, type ReactNode } from "react";
 import { ScrollView, View } from "react-native";
 import { useFormat } from "../react/settings.js";
-import { useGuestLabel } from "../react/use-guests.js";
+import { useUserLabel } from "../react/use-guests.js";
 import { usePeopleSearch, type OfferedPerson } from "../react/use-search.js";
 import { ConfiguredAvatar } from "./avatar.js";
 import { Field, IconButton, Label, layout, Notice, Touchable } from "./controls.js";
@@ -16,7 +16,7 @@ interface RowProps {
 }
 
 function GuestLabel({ user }: { user: string }): ReactElement | null {
-  const label = useGuestLabel(user);
+  const label = useUserLabel(user);
   return label ? <Label size="small" color="muted">{label}</Label> : null;
 }
 

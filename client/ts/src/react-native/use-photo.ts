@@ -4,13 +4,28 @@ import { filesOf } from "../media/file-client.js";
 import { inlinePath, pathOf } from "../media/paths.js";
 import type { MessageFile } from "../media/uploads.js";
 import { useChat, useConnection } from "../react/provider.js";
+import { caches } from "../state/cache.js";
 import { perClient } from "../state/store.js";
 
 const photoBytesMax = 20 << 20; // a larger photo without a thumbnail is loaded only in the viewer
 const linksMax = 500;
+const storeAfter = 1000; // ms
 
-// The phone caches images by their URL, so a link is reused until it fails.
-const linksOf = /* @__PURE__ */ perClient(() => new Map<string, string>());
+/** The phone caches images by their URL. A link is therefore reused until it fails, also after a restart without a network. */
+const linksOf = /* @__PURE__ */ perClient((client) => {
+  const cache = caches.get(client);
+  const links = new Map<string, string>();
+  let timer: ReturnType<typeof setTimeout> | undefined;
+  const loaded = Promise.resolve(cache?.get("links")).then((stored) => {
+    for (const [file, url] of (stored ?? []) as [string, string][]) links.set(file, url);
+  });
+  const keep = (file: string, url: string) => {
+    if (links.set(file, url).size > linksMax) links.delete(links.keys().next().value!);
+    clearTimeout(timer);
+    if (cache) timer = setTimeout(() => void cache.set("links", [...links]), storeAfter);
+  };
+  return { links, loaded, keep };
+});
 
 /**
  * Returns a URI for an `Image`: the file on this phone, or a signed link to the thumbnail or the `original`. Call `onError` if it does not
@@ -18,17 +33,23 @@ const linksOf = /* @__PURE__ */ perClient(() => new Map<string, string>());
  */
 export function usePhoto(conv: string, { attachment, source }: MessageFile, original = false): { uri?: string; failure?: string; onError(this: void): void } {
   const [chat, connection] = [useChat(), useConnection()];
-  const links = linksOf(chat);
+  const { links, loaded, keep } = linksOf(chat);
   const file = pathOf(conv, attachment);
   const path = original ? file : inlinePath(conv, attachment, photoBytesMax);
   const [local, setLocal] = useState<string>(); // kept after sending, so that the photo does not flicker
   if (local === undefined && source && "uri" in source) setLocal(source.uri);
   const [{ link, failure, renewedOn }, setState] = useState<{ link?: string; failure?: string; renewedOn?: unknown }>({ link: links.get(file) });
-  const due = !!path && !local && !source && !link && connection.phase === "online" && !(failure && renewedOn === connection);
+  const [restored, setRestored] = useState(!!link);
+  useEffect(() => void loaded.then(() => {
+    if (restored) return;
+    setState({ link: links.get(file) });
+    setRestored(true);
+  }), [loaded]);
+  const due = restored && !!path && !local && !source && !link && connection.phase === "online" && !(failure && renewedOn === connection);
   useEffect(() => {
     if (!due) return;
     const take = (url: string) => {
-      if (links.set(file, url).size > linksMax) links.delete(links.keys().next().value!);
+      keep(file, url);
       setState({ link: url, renewedOn: connection });
     };
     filesOf(chat).link(conv, { file: attachment.file }).then(take, ({ code }: ChatError) => setState({ failure: code, renewedOn: connection }));

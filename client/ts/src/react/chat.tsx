@@ -55,7 +55,7 @@ function Placeholder({ onBack, failure }: { onBack?(this: void): void; failure?:
     <div className="chatnode-pane">
       <div className="chatnode-header"><IconButton icon="back" label={format.text("back")} onClick={onBack} /></div>
       <div className="chatnode-notice">{failure ?? format.text("loading")}</div>
-      <div className="chatnode-composer"><textarea disabled rows={1} aria-label={format.text("write")} /></div>
+      <div className="chatnode-composer"><textarea className="chatnode-reset" disabled rows={1} aria-label={format.text("write")} /></div>
     </div>
   );
 }

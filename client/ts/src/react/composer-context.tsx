@@ -58,10 +58,10 @@ export function ComposerContext({ conv, root, composer }: ComposerContextProps):
         </Bar>
       )}
       <div className="chatnode-hints" aria-live="polite">
-        {composer.guests && <p>{format.text("hasGuests")}</p>}
-        {composer.hints.map((hint, i) => <p key={i}>{hintText(format, hint)}</p>)}
-        {endsInCode(composer.text) && <p>{format.text("inCodeBlock", { fence: "```" })}</p>}
-        {left !== undefined && <p data-failed={left < 0 || undefined}>{limitText(format, left)}</p>}
+        {composer.guests && <p className="chatnode-reset">{format.text("hasGuests")}</p>}
+        {composer.hints.map((hint, i) => <p className="chatnode-reset" key={i}>{hintText(format, hint)}</p>)}
+        {endsInCode(composer.text) && <p className="chatnode-reset">{format.text("inCodeBlock", { fence: "```" })}</p>}
+        {left !== undefined && <p className="chatnode-reset" data-failed={left < 0 || undefined}>{limitText(format, left)}</p>}
       </div>
       {error && <p className="chatnode-error" role="alert">{format.error(error)}</p>}
     </>

@@ -1,5 +1,5 @@
 "use client";
-import { useEffect, useId, useRef, useState, useSyncExternalStore, type KeyboardEvent, type ReactElement, type RefObject } from "react";
+import { useEffect, useId, useRef, useState, useSyncExternalStore, type KeyboardEvent as ReactKeyboardEvent, type ReactElement, type RefObject } from "react";
 import type { Draft } from "../compose/draft.js";
 import { draftOf } from "../compose/drafts.js";
 import { actionOfKey } from "../compose/outgoing.js";
@@ -8,15 +8,17 @@ import { ComposerContext } from "./composer-context.js";
 import { slowModeText } from "./composer-labels.js";
 import { useComponents } from "./config.js";
 import { IconButton } from "./icon-button.js";
+import { useName } from "./names.js";
 import { useChat, useConnection } from "./provider.js";
 import { useFormat } from "./settings.js";
 import { Suggestions } from "./suggestions.js";
 import { AttachButton, Tray, VoiceButton } from "./tray.js";
+import { useBlocking } from "./use-blocking.js";
 import { useComposer, type ComposerView } from "./use-composer.js";
+import { isComposing, useEscape } from "./use-escape.js";
 import type { Suggestion } from "./use-mentions.js";
+import { useRequest } from "./use-request.js";
 import { useThread } from "./use-timeline.js";
-
-const imeKeyCode = 229; // Safari ends a composition before the keydown event, so only this code identifies the key that confirmed it
 
 const isTouch = () => !!globalThis.matchMedia?.("(pointer: coarse)").matches;
 const noChanges = () => () => {};
@@ -40,14 +42,29 @@ export function Composer({ conv, root = 0, autoFocus }: ComposerProps): ReactEle
   if (composer.canPost && !unavailable) return <Editor key={draft.key} draft={draft} composer={composer} autoFocus={autoFocus} />;
   return (
     <>
-      {!unavailable && <p className="chatnode chatnode-notice" dir={format.dir}>{format.text("readOnly")}</p>}
+      {!unavailable && <ReadOnly conv={conv} />}
       {composer.text && (
         <div className="chatnode chatnode-composer" dir={format.dir}>
-          <textarea readOnly dir="auto" aria-label={format.text("unsentDraft")} value={composer.text} />
+          <textarea className="chatnode-reset" readOnly dir="auto" aria-label={format.text("unsentDraft")} value={composer.text} />
           <IconButton icon="trash" label={format.text("discard")} onClick={() => (draft.edit ? draft.cancel() : draft.clear())} />
         </div>
       )}
     </>
+  );
+}
+
+/** Says why the user cannot write, and offers to end their own block. */
+function ReadOnly({ conv }: { conv: string }): ReactElement {
+  const format = useFormat();
+  const { other, blocked, setBlocked } = useBlocking(conv);
+  const name = useName(other);
+  const { run, error } = useRequest();
+  const unblock = setBlocked && <button type="button" className="chatnode-link" onClick={() => run(() => setBlocked(false))}>{format.text("unblock")}</button>;
+  return (
+    <p className="chatnode chatnode-notice" dir={format.dir}>
+      {blocked ? <>{format.text("blockedUser", { name })} {unblock}</> : format.text("readOnly")}
+      {error && <span className="chatnode-error" role="alert"> {format.error(error)}</span>}
+    </p>
   );
 }
 
@@ -83,13 +100,17 @@ function Editor({ draft, composer, autoFocus }: { draft: Draft; composer: Compos
     if (step) return () => choose(suggestions.at((active + step) % suggestions.length)!.key);
     return key === "Escape" ? composer.dismiss : undefined;
   };
-  const onKeyDown = (event: KeyboardEvent) => {
-    if (event.nativeEvent.isComposing || event.keyCode === imeKeyCode) return event.stopPropagation(); // Escape must not close the thread either
+  const actionOf = (event: KeyboardEvent) => {
     const name = actionOfKey(event, draft, field.current!.selectionStart, touch);
-    const action = suggestionAction(event) ?? (name && composer[name]);
+    return suggestionAction(event) ?? (name && composer[name]);
+  };
+  const onEscape = useEscape(field, actionOf);
+  const onKeyDown = (event: ReactKeyboardEvent) => {
+    if (isComposing(event.nativeEvent)) return event.stopPropagation();
+    if (event.key === "Escape") return onEscape(event);
+    const action = actionOf(event.nativeEvent);
     if (!action) return;
     event.preventDefault();
-    if (event.key === "Escape") event.stopPropagation();
     action();
   };
   const label = format.text(root ? "writeReply" : "write");
@@ -101,8 +122,8 @@ function Editor({ draft, composer, autoFocus }: { draft: Draft; composer: Compos
         composer={{ ...composer, cancel: thenFocus(cancel), resolve: thenFocus(resolve), declinePreview: thenFocus(declinePreview) }} />
       {!editing && <Files conv={conv} root={root} />}
       {!editing && <Attach conv={conv} root={root} />}
-      <textarea ref={field} rows={1} dir={text ? "auto" : undefined} enterKeyHint={touch ? "enter" : "send"} value={text} autoFocus={autoFocus}
-        aria-label={label} placeholder={composer.slowMs ? slowModeText(format, composer.slowMs) : label}
+      <textarea className="chatnode-reset" ref={field} rows={1} dir={text ? "auto" : undefined} enterKeyHint={touch ? "enter" : "send"} value={text}
+        autoFocus={autoFocus} aria-label={label} placeholder={composer.slowMs ? slowModeText(format, composer.slowMs) : label}
         aria-autocomplete="list" aria-controls={current && id} aria-activedescendant={current && `${id}-${active}`}
         onKeyDown={onKeyDown} onBlur={composer.dismiss} onSelect={({ currentTarget }) => composer.setCaret(currentTarget.selectionEnd)}
         onChange={({ target }) => {

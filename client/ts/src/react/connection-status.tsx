@@ -11,7 +11,9 @@ export function ConnectionStatus(): ReactElement {
   return (
     <div className="chatnode chatnode-status" role="status">
       {text && (
-        <p>{text}{stopped && <> <button type="button" className="chatnode-link" onClick={() => chat.reconnect()}>{format.text("retry")}</button></>}</p>
+        <p className="chatnode-reset">
+          {text}{stopped && <> <button type="button" className="chatnode-link" onClick={() => chat.reconnect()}>{format.text("retry")}</button></>}
+        </p>
       )}
     </div>
   );

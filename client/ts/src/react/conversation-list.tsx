@@ -8,7 +8,7 @@ import { Badges, ConversationItem } from "./conversation-item.js";
 import { Icon, IconButton } from "./icon-button.js";
 import { useChat, useConnection } from "./provider.js";
 import { useFeature, useFormat } from "./settings.js";
-import { useConversations } from "./use-conversations.js";
+import { listErrorText, useConversations } from "./use-conversations.js";
 import { useGrants } from "./use-grants.js";
 
 const pageRows = 100;
@@ -44,13 +44,13 @@ export function ConversationList({ selected, onSelect, filter }: ConversationLis
           {!inArchive && <Badges row={{ unread: archivedSum("unread"), threads: archivedSum("threads") }} />}
         </button>
       )}
-      <ul>
+      <ul className="chatnode-reset">
         {rows.slice(0, limit).map((row) => <li key={row.conv}><Item row={row} selected={row.conv === selected} onSelect={onSelect} /></li>)}
       </ul>
       {rows.length > limit && (
         <button type="button" className="chatnode-link" onClick={() => setLimit(limit + pageRows)}>{format.text("moreConversations")}</button>
       )}
-      {!rows.length && <p className="chatnode-notice">{error ? format.error(error) : format.text(empty)}</p>}
+      {!rows.length && <p className="chatnode-notice">{error ? listErrorText(format, error) : format.text(empty)}</p>}
     </nav>
   );
 }

@@ -1,14 +1,15 @@
 "use client";
-import { useCallback, useEffect, useMemo, type ReactElement } from "react";
+import { useCallback, useEffect, useMemo, useRef, type ReactElement } from "react";
 import { timelineOf } from "../timeline.js";
 import { Composer } from "./composer.js";
 import { useComponents } from "./config.js";
 import { ConfiguredStatus } from "./connection-status.js";
 import { Header, type HeaderProps } from "./header.js";
-import { Icon, IconButton } from "./icon-button.js";
+import { Icon, IconButton, type IconName } from "./icon-button.js";
 import { MessageList } from "./message-list.js";
 import { useChat } from "./provider.js";
 import { useFeature, useFormat } from "./settings.js";
+import { useEscape } from "./use-escape.js";
 import { useOpenThread, useUnreadTargets, type ThreadTarget } from "./use-navigation.js";
 import { usePaneFocus } from "./use-pane-focus.js";
 import { useRequest } from "./use-request.js";
@@ -56,10 +57,13 @@ export function Panes({ conv, onBack, jump, alone }: HeaderProps & { jump?: { se
 function UnreadLinks({ conv, onOpenThread }: { conv: string; onOpenThread(this: void, target: ThreadTarget): void }): ReactElement | null {
   const [format, { findReply, showMention }, { run, busy, error }] = [useFormat(), useUnreadTargets(conv), useRequest()];
   if (!findReply && !showMention) return null;
+  const link = (icon: IconName, label: string, onClick: () => void) => (
+    <button type="button" className="chatnode-reset" onClick={onClick}><Icon icon={icon} />{label}</button>
+  );
   return (
     <div className="chatnode-unread-links" aria-busy={busy}>
-      {findReply && <button type="button" onClick={() => run(findReply, onOpenThread)}><Icon icon="thread" />{format.text("newReplies")}</button>}
-      {showMention && <button type="button" onClick={() => run(showMention)}><Icon icon="at" />{format.text("mentioned")}</button>}
+      {findReply && link("thread", format.text("newReplies"), () => run(findReply, onOpenThread))}
+      {showMention && link("at", format.text("mentioned"), () => run(showMention))}
       {error && <p className="chatnode-error" role="alert">{format.error(error)}</p>}
     </div>
   );
@@ -69,13 +73,12 @@ function UnreadLinks({ conv, onOpenThread }: { conv: string; onOpenThread(this: 
 export function Thread({ conv, root, onClose }: ThreadProps): ReactElement {
   const { MessageList: List = MessageList, Composer: Input = Composer } = useComponents();
   const format = useFormat();
+  const element = useRef<HTMLElement>(null);
+  const onKeyDown = useEscape(element, () => onClose);
   return (
-    <section
-      className="chatnode chatnode-pane chatnode-thread" dir={format.dir} aria-label={format.text("thread")}
-      onKeyDown={(event) => event.key === "Escape" && !event.isDefaultPrevented() && !event.nativeEvent.isComposing && onClose()}
-    >
+    <section ref={element} className="chatnode chatnode-pane chatnode-thread" dir={format.dir} aria-label={format.text("thread")} onKeyDown={onKeyDown}>
       <div className="chatnode-header">
-        <h2>{format.text("thread")}</h2>
+        <h2 className="chatnode-reset">{format.text("thread")}</h2>
         <IconButton icon="close" label={format.text("closeThread")} onClick={onClose} />
       </div>
       <List conv={conv} root={root} />

@@ -3,6 +3,7 @@
 import { useLayoutEffect, useRef, type ComponentProps, type ReactElement, type ReactNode, type RefObject, type SyntheticEvent } from "react";
 import { IconButton } from "./icon-button.js";
 import { useFormat } from "./settings.js";
+import { useEscape } from "./use-escape.js";
 
 const margin = 8; // px between a popover and the edge of the window
 
@@ -32,7 +33,7 @@ export function useModal(onClose: () => void): ComponentProps<"dialog"> & { ref:
   return {
     ref,
     onCancel: (event) => event.target === ref.current && close(event),
-    onKeyDown: (event) => event.key === "Escape" && !event.nativeEvent.isComposing && close(event),
+    onKeyDown: useEscape(ref, () => onClose),
     onPointerDown({ clientX: x, clientY: y, currentTarget }) {
       const { left, right, top, bottom } = currentTarget.getBoundingClientRect();
       pressedOutside.current = x < left || x > right || y < top || y > bottom;
@@ -47,7 +48,7 @@ export function Dialog({ title, className = "", onClose, children }: OverlayProp
   return (
     <dialog {...useModal(onClose)} className={`chatnode chatnode-dialog ${className}`} dir={format.dir} aria-label={title}>
       <div className="chatnode-header">
-        <h2><span dir="auto">{title}</span></h2>
+        <h2 className="chatnode-reset"><span dir="auto">{title}</span></h2>
         <IconButton icon="close" label={format.text("close")} onClick={onClose} />
       </div>
       <div className="chatnode-dialog-body">{children}</div>

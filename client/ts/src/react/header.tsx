@@ -6,8 +6,9 @@ import { ConfiguredAvatar } from "./configured-avatar.js";
 import { ConversationMenu, Members, Search } from "./conversation-dialogs.js";
 import { Icon, IconButton } from "./icon-button.js";
 import { useConversationTitle } from "./names.js";
-import { useChat, useConnection } from "./provider.js";
+import { useChat, useConnection, usePerson } from "./provider.js";
 import { useFeature, useFormat } from "./settings.js";
+import { useBlocking } from "./use-blocking.js";
 import { useConversationActions } from "./use-conversation-actions.js";
 import { useGrants } from "./use-grants.js";
 import { useRequest } from "./use-request.js";
@@ -29,6 +30,8 @@ export function Header({ conv, onBack }: HeaderProps): ReactElement {
   const { row, info, error, jumpTo } = useTimeline(conv);
   const [title, partner] = [useConversationTitle(conv, row, info), partnerOf(conv, useChat().user)];
   const { muted, hasMembers, setMuted, setArchived, leave } = useConversationActions(conv);
+  const { setBlocked } = useBlocking(conv);
+  const { bot } = usePerson(partner);
   const searches = useFeature("search") && grants.search && !!info && !error;
   const [open, setOpen] = useState<"search" | "members" | Element>();
   const dialog = { conv, onClose: () => setOpen(undefined) };
@@ -36,7 +39,7 @@ export function Header({ conv, onBack }: HeaderProps): ReactElement {
     <>
       {searches && <IconButton icon="search" label={format.text("searchMessages")} aria-haspopup="dialog" onClick={() => setOpen("search")} />}
       {hasMembers && <IconButton icon="users" label={format.text("members")} aria-haspopup="dialog" onClick={() => setOpen("members")} />}
-      {(setMuted || setArchived || leave) && (
+      {(setMuted || setArchived || setBlocked || leave) && (
         <IconButton icon="more" label={format.text("conversationMenu")} aria-haspopup="menu" onClick={(event) => setOpen(event.currentTarget)} />
       )}
       {open === "search" && searches && <Finder {...dialog} onSelect={(_, seq) => request.run(() => jumpTo(seq))} />}
@@ -48,7 +51,11 @@ export function Header({ conv, onBack }: HeaderProps): ReactElement {
     <div className="chatnode chatnode-header" dir={format.dir}>
       {onBack && <IconButton icon="back" label={format.text("back")} onClick={onBack} />}
       {partner ? <ConfiguredAvatar user={partner} /> : <ConfiguredAvatar conv={conv} name={title} avatar={info?.avatar ?? row?.avatar} />}
-      <h2><span dir="auto">{title}</span>{muted && <Icon icon="mute" label={format.text("muted")} />}</h2>
+      <h2 className="chatnode-reset">
+        <span dir="auto">{title}</span>
+        {bot && <span className="chatnode-bot">{format.text("bot")}</span>}
+        {muted && <Icon icon="mute" label={format.text("muted")} />}
+      </h2>
       {controls}
       {request.error && <p className="chatnode-error" role="alert">{format.error(request.error)}</p>}
     </div>

@@ -8,7 +8,7 @@ import { useAuthor } from "./names.js";
 import { useFormat } from "./settings.js";
 import { useMembers, type MembersView } from "./use-members.js";
 import { useTimeline } from "./use-timeline.js";
-import { GuestLabel, UserPicker, type Picked } from "./user-picker.js";
+import { UserLabel, UserPicker, type Picked } from "./user-picker.js";
 
 /** The props of `Members`. */
 export interface MembersProps {
@@ -32,7 +32,7 @@ export function Members({ conv, onClose }: MembersProps): ReactElement {
         />
         {add && <button type="button" className="chatnode-button" onClick={() => setAdding({ people: [], text: "" })}>{format.text("addPeople")}</button>}
       </div>
-      <ul>{members.map((member) => <Member key={member.user} {...member} remove={remove} makeOwner={makeOwner} />)}</ul>
+      <ul className="chatnode-reset">{members.map((member) => <Member key={member.user} {...member} remove={remove} makeOwner={makeOwner} />)}</ul>
       <p className="chatnode-note" role="status">{note}</p>
       {more && <button type="button" className="chatnode-link" onClick={more}>{format.text("showMore")}</button>}
       {add && adding && (
@@ -57,7 +57,7 @@ function Member({ user, role, removable, promotable, remove, makeOwner }: Member
     <li className="chatnode-person">
       <ConfiguredAvatar user={user} />
       <bdi>{name}</bdi>
-      <GuestLabel user={user} />
+      <UserLabel user={user} />
       {role !== "writer" && role !== "none" && <small>{format.text(role)}</small>}
       {promotable && <IconButton icon="crown" label={format.text("makeUserOwner", { name })} onClick={() => setAsking("promote")} />}
       {removable && <IconButton icon="trash" label={format.text("removeUser", { name })} onClick={() => setAsking("remove")} />}
@@ -66,7 +66,7 @@ function Member({ user, role, removable, promotable, remove, makeOwner }: Member
       )}
       {asking === "promote" && (
         <FormDialog title={format.text("makeUserOwner", { name })} action={format.text("makeOwner")} request={() => makeOwner(user)} onClose={close}>
-          <p>{format.text("ownerWarning")}</p>
+          <p className="chatnode-reset">{format.text("ownerWarning")}</p>
         </FormDialog>
       )}
     </li>

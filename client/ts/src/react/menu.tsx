@@ -23,7 +23,8 @@ export function Menu({ items, children, ...popover }: PopoverProps & { items: (M
       {children}
       <div className="chatnode-menu" role="menu" aria-label={popover.label} onKeyDown={moveFocus}>
         {items.map((item) => item && (
-          <button key={item.label} type="button" role="menuitem" data-autofocus data-danger={item.danger || undefined} onClick={() => choose(item)}>
+          <button key={item.label} type="button" className="chatnode-reset" role="menuitem" data-autofocus data-danger={item.danger || undefined}
+            onClick={() => choose(item)}>
             {item.icon && <Icon icon={item.icon} />}{item.label}
           </button>
         ))}

@@ -23,7 +23,7 @@ export function DeleteDialog({ onDelete, onClose }: DeleteDialogProps): ReactEle
   const format = useFormat();
   return (
     <Confirmation title={format.text("deleteTitle")} action={format.text("deleteMessage")} request={onDelete} onDone={onClose} onClose={onClose}>
-      <p>{format.text("deleteWarning")}</p>
+      <p className="chatnode-reset">{format.text("deleteWarning")}</p>
     </Confirmation>
   );
 }
@@ -33,13 +33,17 @@ export function ReportDialog({ onReport, onClose }: ReportDialogProps): ReactEle
   const format = useFormat();
   const [reason, setReason] = useState("");
   const [sent, setSent] = useState(false);
-  if (sent) return <Dialog key="sent" title={format.text("reportSent")} onClose={onClose}><p>{format.text("reportSentExplanation")}</p></Dialog>;
+  if (sent) {
+    return (
+      <Dialog key="sent" title={format.text("reportSent")} onClose={onClose}><p className="chatnode-reset">{format.text("reportSentExplanation")}</p></Dialog>
+    );
+  }
   return (
     <Confirmation
       title={format.text("reportTitle")} action={format.text("reportMessage")}
       request={() => onReport(reason)} onDone={() => setSent(true)} onClose={onClose}
     >
-      <p>{format.text("reportExplanation")}</p>
+      <p className="chatnode-reset">{format.text("reportExplanation")}</p>
       <label className="chatnode-reason">
         {format.text("reportReason")}
         <textarea className="chatnode-input" dir="auto" data-autofocus maxLength={reasonMax} value={reason} onChange={(e) => setReason(e.target.value)} />

@@ -60,7 +60,7 @@ function Rows({ conv, root, onOpenThread, timeline }: MessageListProps & { root:
           {loadOlder && <button type="button" className="chatnode-link" onClick={loadOlder}>{format.text("older")}</button>}
         </div>
         {!rows.length && status !== "failed" && <p className="chatnode-notice">{format.text(status === "live" ? "noMessages" : "loading")}</p>}
-        <ol ref={list}>
+        <ol className="chatnode-reset" ref={list}>
           {rows.map(({ key, ...row }) => (
             <Row
               key={key} {...row} {...{ conv, root, onOpenThread }} oneToOne={info?.member_count === 2}
@@ -106,7 +106,7 @@ export function UnreadMarker(): ReactElement {
 /** Lets screen readers announce the messages of other users as they arrive. */
 function Announcement({ newest }: { newest: TimelineMessage | undefined }): ReactElement {
   const text = useAnnouncement(newest);
-  return <div className="chatnode-hidden" aria-live="polite">{text && <p key={newest!.seq}>{text}</p>}</div>;
+  return <div className="chatnode-hidden" aria-live="polite">{text && <p className="chatnode-reset" key={newest!.seq}>{text}</p>}</div>;
 }
 
 function Typing({ users }: { users: readonly string[] }): ReactElement {

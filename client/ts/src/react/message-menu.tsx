@@ -37,11 +37,12 @@ export function MessageMenu({ conv, anchor, offered, reactions, extraItems = [],
   const quick = offered.includes("react") && (
     <div className="chatnode-emoji-grid" role="group" aria-label={format.text("react")}>
       {signs.map((emoji) => (
-        <button key={emoji} type="button" aria-label={format.text("reactWith", { emoji })} aria-pressed={isOwn(emoji)} onClick={() => onPick(emoji)}>
+        <button key={emoji} type="button" className="chatnode-reset" aria-label={format.text("reactWith", { emoji })} aria-pressed={isOwn(emoji)}
+          onClick={() => onPick(emoji)}>
           <Emoji conv={conv} sign={emoji} />
         </button>
       ))}
-      <button type="button" aria-label={format.text("moreEmoji")} onClick={() => onAction("react")}><Icon icon="attach" /></button>
+      <button className="chatnode-reset" type="button" aria-label={format.text("moreEmoji")} onClick={() => onAction("react")}><Icon icon="attach" /></button>
     </div>
   );
   const items = offered

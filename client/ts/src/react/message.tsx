@@ -14,7 +14,7 @@ import { LinkCard } from "./link-card.js";
 import { useMessageOverlay } from "./message-overlay.js";
 import { MessageText } from "./message-text.js";
 import { useAuthor } from "./names.js";
-import { useChat } from "./provider.js";
+import { useChat, usePerson } from "./provider.js";
 import { Quote } from "./quote.js";
 import { Reactions } from "./reactions.js";
 import { useFeature, useFormat } from "./settings.js";
@@ -106,12 +106,13 @@ function Author({ user, entry, hidden }: { user: string; entry: Noted | undefine
   const { Avatar: Picture = Avatar } = useComponents();
   const [format, name, avatars] = [useFormat(), useAuthor(user), useFeature("avatars")];
   const webhook = webhookOf(entry);
+  const { bot } = usePerson(user);
   return (
     <>
       {avatars && !hidden && <Picture user={user} name={webhook?.name} size={32} />}
       <strong className={hidden ? "chatnode-hidden" : "chatnode-author"}>
         <bdi>{webhook?.name ?? name}</bdi>
-        {webhook && <> <span className="chatnode-bot">{format.text("bot")}</span> <small dir="auto">{webhook.username}</small></>}
+        {(webhook || bot) && <> <span className="chatnode-bot">{format.text("bot")}</span> <small dir="auto">{webhook?.username}</small></>}
       </strong>
     </>
   );

@@ -1,5 +1,5 @@
 "use client";
-import { createContext, createElement, useCallback, useContext, useEffect, useMemo, useRef, useState, useSyncExternalStore } from "react";
+import { createContext, createElement, useCallback, useContext, useEffect, useMemo, useState, useSyncExternalStore } from "react";
 import type { ReactElement, ReactNode } from "react";
 import { reportIdleness } from "../activity.js";
 import type { Client } from "../client.js";
@@ -28,9 +28,17 @@ const initialConnection: State = { phase: "connecting", since: 0 };
 
 const ClientContext = /* @__PURE__ */ createContext<Client | undefined>(undefined);
 
+/** The props of {@link ChatProvider} in an application whose user may not be signed in. */
+export type OptionalUserProps = ({ client: Client | null | undefined } | (Omit<ConnectionProps, "user"> & { user: string | null | undefined })) & {
+  children?: ReactNode;
+};
+
 /**
  * Provides a client to the hooks and components below it, and starts it. A client that the provider created stops when it unmounts, and is
- * replaced when `url` or `user` changes. That also resets the state of the children. A `client` from the props keeps running.
+ * replaced when `url` or `user` changes. A `client` from the props keeps running.
+ *
+ * Without a user or a client, the children get a closed client that has no data. They keep their state when a user signs in, unless another
+ * user was signed in before.
  *
  * @example
  * ```tsx
@@ -39,40 +47,58 @@ const ClientContext = /* @__PURE__ */ createContext<Client | undefined>(undefine
  * </ChatProvider>
  * ```
  */
-export function ChatProvider(props: ChatProviderProps): ReactElement {
-  const { client, children } = props;
-  useEffect(() => client?.start(), [client]);
-  useEffect(() => client && reportIdleness(client), [client]);
-  if (props.client) return createElement(ClientContext.Provider, { value: client, key: keyOf(props.client) }, children);
-  if (!props.url || !props.user) throw new Error("ChatProvider requires either client, or url and user. Render it once the user is known.");
-  return createElement(OwnClient, { ...props, key: `${props.user} ${String(props.url)}` });
-}
-
-const keys = new WeakMap<Client, number>();
-let lastKey = 0;
-
-function keyOf(client: Client): number {
-  if (!keys.has(client)) keys.set(client, ++lastKey);
-  return keys.get(client)!;
-}
-
-function OwnClient({ url, token, children, ...options }: ConnectionProps & { children?: ReactNode }): ReactElement {
-  const latest = useRef(token);
-  const [client] = useState(() => {
-    const current = (refused: boolean) => (typeof latest.current === "function" ? latest.current(refused) : latest.current!);
-    return createClient(url, { ...options, token: token === undefined ? undefined : current });
-  });
+export function ChatProvider(props: OptionalUserProps): ReactElement;
+export function ChatProvider(props: ChatProviderProps): ReactElement;
+export function ChatProvider({ children, ...props }: ChatProviderProps | OptionalUserProps): ReactElement {
+  const { client: given, url, user, token } = props as Partial<ConnectionProps> | (Partial<Omit<ConnectionProps, "client">> & { client: Client });
+  if (!url && !("client" in props)) throw new Error("ChatProvider requires either client, or url and user.");
+  const identity = given ?? (url && user ? `${user} ${String(url)}` : undefined);
+  const [held, hold] = useState(() => provide(props as ConnectionProps, identity));
+  if (held.identity !== identity) hold(provide(props as ConnectionProps, identity, held));
+  const { client, latest } = held;
   useEffect(() => {
-    const replaced = typeof token === "string" && token !== latest.current;
-    latest.current = token;
+    if (!latest) return;
+    const replaced = typeof token === "string" && token !== latest.token;
+    latest.token = token;
     if (replaced && client.state.phase !== "online") client.reconnect();
-  }, [client, token]);
+  }, [client, latest, token]);
   useEffect(() => {
+    if (!held.identity) return undefined;
     client.start();
-    return () => client.stop();
-  }, [client]);
-  useEffect(() => reportIdleness(client), [client]);
-  return createElement(ClientContext.Provider, { value: client }, children);
+    const stopReporting = reportIdleness(client);
+    return () => {
+      stopReporting();
+      if (latest) client.stop();
+    };
+  }, [held]);
+  return createElement(ClientContext.Provider, { value: client, key: held.generation }, children);
+}
+
+/** What a provider holds until its user changes. */
+interface Provided {
+  /** The client from the props, or the user and the address. It is undefined while nobody is signed in. */
+  identity: Client | string | undefined;
+  /** The last identity that was not undefined. */
+  signedIn: Client | string | undefined;
+  /** Grows when the children must forget the previous user. */
+  generation: number;
+  client: Client;
+  /** The current token, if the provider created the client. Each client has its own, so that it never gets the next user's. */
+  latest?: Pick<ClientOptions, "token">;
+}
+
+function provide({ url, token, client: _, ...options }: ConnectionProps, identity: Provided["identity"], old?: Provided): Provided {
+  const replacesUser = !!identity && !!old?.signedIn && identity !== old.signedIn;
+  const common = { identity, signedIn: identity ?? old?.signedIn, generation: (old?.generation ?? 0) + Number(replacesUser) };
+  if (typeof identity === "object") return { ...common, client: identity };
+  if (!identity) {
+    const client = createClient("http://localhost", { token: "none" });
+    client.close();
+    return { ...common, client };
+  }
+  const latest = { token };
+  const current = (refused: boolean) => (typeof latest.token === "function" ? latest.token(refused) : latest.token!);
+  return { ...common, latest, client: createClient(url, { ...options, token: token === undefined ? undefined : current }) };
 }
 
 /** Returns the client of the nearest {@link ChatProvider}. */

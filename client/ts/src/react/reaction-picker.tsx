@@ -45,7 +45,8 @@ const Section = /* @__PURE__ */ memo(function Section({ conv, id, emoji, first }
       {id && <h3>{format.text(`emoji.${id}`)}</h3>}
       <div className="chatnode-emoji-grid" translate="no">
         {emoji.map((one, i) => (
-          <button key={one.sign} type="button" value={one.sign} tabIndex={first && !i ? 0 : -1} aria-label={emojiLabel(one)} title={emojiLabel(one)}>
+          <button key={one.sign} type="button" className="chatnode-reset" value={one.sign} tabIndex={first && !i ? 0 : -1}
+            aria-label={emojiLabel(one)} title={emojiLabel(one)}>
             {one.sign[0] === ":" ? <Emoji conv={conv} sign={one.sign} /> : one.sign}
           </button>
         ))}

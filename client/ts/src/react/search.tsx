@@ -39,9 +39,9 @@ export function Search({ conv, rows = [], onSelect, onClose }: SearchProps): Rea
       />
       {scopeNote && <p className="chatnode-note">{scopeNote}</p>}
       {!conv && rows.some((row) => isPrivate(row.conv)) && <p className="chatnode-note">{format.text("searchOnServer")}</p>}
-      <ul>{conversations.map((row) => <li key={row.conv}><Item row={row} selected={false} onSelect={choose} /></li>)}</ul>
+      <ul className="chatnode-reset">{conversations.map((row) => <li key={row.conv}><Item row={row} selected={false} onSelect={choose} /></li>)}</ul>
       <p className="chatnode-note" role="status">{status}</p>
-      <ol aria-busy={waiting}>
+      <ol className="chatnode-reset" aria-busy={waiting}>
         {hits.map((hit) => (
           <li key={`${hit.conv} ${hit.seq}`}>
             <button type="button" className="chatnode-hit" onClick={() => choose(hit.conv, hit.seq)}>

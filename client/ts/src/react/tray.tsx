@@ -29,7 +29,9 @@ export function Tray({ conv, root }: TrayProps): ReactElement | null {
   if (!uploads.length) return null;
   return (
     <div className="chatnode-tray">
-      <ul aria-label={format.text("attachments", { count: uploads.length })}>{uploads.map((upload) => <TrayItem key={upload.key} upload={upload} />)}</ul>
+      <ul className="chatnode-reset" aria-label={format.text("attachments", { count: uploads.length })}>
+        {uploads.map((upload) => <TrayItem key={upload.key} upload={upload} />)}
+      </ul>
       {tray.originalBytes > 0 && (
         <label>
           <input type="checkbox" checked={tray.original} onChange={({ target }) => tray.setOriginal(target.checked)} />
@@ -37,7 +39,7 @@ export function Tray({ conv, root }: TrayProps): ReactElement | null {
         </label>
       )}
       {attachments.length > filesMax && (
-        <p role="status">
+        <p className="chatnode-reset" role="status">
           {format.text("splitIntoMessages", { count: Math.ceil(attachments.length / filesMax) })} {uploads.length >= trayMax && format.text("trayFull")}
         </p>
       )}

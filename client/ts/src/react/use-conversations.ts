@@ -1,5 +1,6 @@
 "use client";
 import { useEffect, useMemo, useReducer } from "react";
+import type { ChatError } from "../errors.js";
 import { isPrivate } from "../message.js";
 import { plainLine } from "../messages/blocks.js";
 import { partnerOf } from "../names.js";
@@ -9,6 +10,7 @@ import type { InboxState } from "../state/inbox.js";
 import { useAuthor, useConversationTitle } from "./names.js";
 import { useChat, useConnection, useInbox } from "./provider.js";
 import { useFeature, useFormat } from "./settings.js";
+import type { Format } from "./texts.js";
 import { useDraftText } from "./use-draft.js";
 
 /** The result of {@link useConversations}. */
@@ -43,6 +45,9 @@ export function useConversations(filter?: InboxFilter): Conversations {
     return { ...inbox, rows, active, archived: rows.filter((row) => archives && row.archived) };
   }, [inbox, closed, archives]);
 }
+
+/** Explains why the list cannot be read. An invalid filter is the developer's mistake, which only the error's own message describes. */
+export const listErrorText = (format: Format, error: ChatError): string => (error.code === "invalid" ? error.message : format.error(error));
 
 /** Returns whether a conversation is muted, and renders again when the mute expires. */
 export function useMuted(row: FeedRow | null | undefined): boolean {

@@ -16,8 +16,9 @@ export function useGuests(draft: Draft, timeline: TimelineView): boolean {
   return withGuests === draft;
 }
 
-/** Returns the label "Guest" for a guest, and "" for anyone else. */
-export function useGuestLabel(user: string): string {
+/** Returns the label "Bot" or "Guest", or "" for anyone else. */
+export function useUserLabel(user: string): string {
   const format = useFormat();
-  return usePerson(user).guest ? format.text("guest") : "";
+  const { bot, guest } = usePerson(user);
+  return bot ? format.text("bot") : guest ? format.text("guest") : "";
 }

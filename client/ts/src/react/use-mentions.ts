@@ -7,7 +7,7 @@ import { recentSenders, rosterOf, type Audience } from "../compose/audience.js";
 import { groupHints, reachLookup, writingMaxAge } from "../compose/group-hints.js";
 import { membershipLookup, mentionHints, type MentionHint, type Writing } from "../compose/hints.js";
 import type { Lookup } from "../compose/lookup.js";
-import { matchesName, needsMemberSearch, suggestMentions, type MentionSuggestion } from "../compose/suggestions.js";
+import { isKey, matchesName, needsMemberSearch, suggestMentions, type MentionSuggestion } from "../compose/suggestions.js";
 import type { FoundPeople } from "../people.js";
 import { lookUpPeople } from "../search/people.js";
 import { peopleOf, type PersonState } from "../state/people.js";
@@ -80,7 +80,7 @@ export function useSuggestions(audience: Audience, query: string | undefined, ev
     if (!one.user) return { ...one, name: `@${one.key}`, handle: format.text(one.everyone === "all" ? "mentionAll" : "mentionHere") };
     const handle = labels.handle(one.user);
     const name = labels.get(one.user).replace(` (${handle})`, "");
-    return { ...one, name, handle: handle === name ? "" : handle };
+    return { ...one, name, handle: handle === name || (name === labels.get(one.user) && isKey(handle, name)) ? "" : handle };
   });
 }
 

@@ -3,7 +3,7 @@ import { useId, useRef, useState, type KeyboardEvent, type ReactElement } from "
 import { ConfiguredAvatar } from "./configured-avatar.js";
 import { IconButton } from "./icon-button.js";
 import { useFormat } from "./settings.js";
-import { useGuestLabel } from "./use-guests.js";
+import { useUserLabel } from "./use-guests.js";
 import { usePeopleSearch, type OfferedPerson } from "./use-search.js";
 
 /** The state of a {@link UserPicker}. */
@@ -21,9 +21,9 @@ interface UserPickerProps {
   onChange(this: void, value: Picked): void;
 }
 
-/** Marks a user who is a guest. */
-export function GuestLabel({ user }: { user: string }): ReactElement | null {
-  const label = useGuestLabel(user);
+/** Marks a bot or a guest. */
+export function UserLabel({ user }: { user: string }): ReactElement | null {
+  const label = useUserLabel(user);
   return label ? <small>&nbsp;{label}</small> : null;
 }
 
@@ -59,7 +59,7 @@ export function UserPicker({ label, value: { people, text }, max = Infinity, wit
         {people.map(({ user, name, found }) => (
           <li key={user}>
             <bdi>{name}</bdi>
-            {found && <GuestLabel user={user} />}
+            {found && <UserLabel user={user} />}
             <IconButton icon="close" label={format.text("removeUser", { name })} onClick={() => change(people.filter((one) => one.user !== user), text)} />
           </li>
         ))}
@@ -69,7 +69,7 @@ export function UserPicker({ label, value: { people, text }, max = Infinity, wit
         role="combobox" aria-expanded={offered.length > 0} aria-controls={`${id}-list`} aria-activedescendant={offered[at] && `${id}-${at}`}
         autoComplete="off" autoCapitalize="none" spellCheck={false} onChange={({ target }) => change(people, target.value)} onKeyDown={onKeyDown}
       />
-      <ul id={`${id}-list`} role="listbox" aria-label={format.text("peopleSuggestions")} hidden={!offered.length}>
+      <ul className="chatnode-reset" id={`${id}-list`} role="listbox" aria-label={format.text("peopleSuggestions")} hidden={!offered.length}>
         {offered.map((person, i) => (
           <li
             key={person.user} id={`${id}-${i}`} className="chatnode-person" role="option" aria-selected={i === at}

@@ -65,14 +65,14 @@ export function PhotoViewer({ conv, files, index, onClose }: PhotoViewerProps): 
     <dialog {...modal} className="chatnode chatnode-viewer" data-chatnode-theme="dark" aria-label={format.text("photoViewer")} onKeyDown={onKeyDown}
       onTouchStart={onTouchStart} onTouchEnd={onTouchEnd} onContextMenu={contain} onPointerDown={contain} onClick={contain}>
       <div className="chatnode-header">
-        <h2><bdi>{name}</bdi></h2>
+        <h2 className="chatnode-reset"><bdi>{name}</bdi></h2>
         {!video && <IconButton icon="search" label={format.text(zoomed ? "zoomOut" : "zoomIn")} onClick={() => setZoomed(!zoomed)} />}
         <IconButton icon="download" label={format.text("download", { name })} aria-busy={busy} onClick={save} />
         <IconButton icon="close" label={format.text("close")} data-autofocus onClick={onClose} />
       </div>
       {video ? <Video key={at} conv={conv} file={file} /> : <Original key={at} conv={conv} file={file} zoomed={zoomed} onZoom={() => setZoomed(!zoomed)} />}
       {failure && <p className="chatnode-error" role="alert">{failureText(format, failure)}</p>}
-      {file.attachment.alt && <p dir="auto">{file.attachment.alt}</p>}
+      {file.attachment.alt && <p className="chatnode-reset" dir="auto">{file.attachment.alt}</p>}
       {files.length > 1 && (
         <div className="chatnode-pager">
           <IconButton icon="back" className="chatnode-icon" label={format.text("previousPhoto")} onClick={() => move(-1)} />

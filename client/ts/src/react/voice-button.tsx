@@ -1,11 +1,12 @@
 "use client";
-import { useEffect, useRef, type KeyboardEvent, type ReactElement } from "react";
+import { useEffect, useRef, type ReactElement } from "react";
 import { formatDuration } from "../media/kinds.js";
 import { levelsShown } from "../media/recorder.js";
 import { bars } from "../media/waveform.js";
 import { fieldNear } from "./composer-field.js";
 import { IconButton } from "./icon-button.js";
 import { useFeature, useFormat } from "./settings.js";
+import { useEscape } from "./use-escape.js";
 import { usePermissions } from "./use-permissions.js";
 import { useVoiceRecorder } from "./use-voice-recorder.js";
 
@@ -47,11 +48,7 @@ function Recording({ ms, levels, stop }: { ms: number; levels: number[]; stop(th
     bar.current!.querySelector<HTMLElement>(".chatnode-send")!.focus();
     return () => field?.focus();
   }, []);
-  const onKeyDown = (event: KeyboardEvent) => {
-    if (event.key !== "Escape") return;
-    event.stopPropagation();
-    stop(true);
-  };
+  const onKeyDown = useEscape(bar, () => () => stop(true));
   return (
     <div ref={bar} className="chatnode-recorder" role="group" aria-label={format.text("recording")} onKeyDown={onKeyDown}>
       <IconButton icon="trash" label={format.text("deleteRecording")} onClick={() => stop(false)} />

@@ -4,14 +4,20 @@ import { bytesOf } from "../socket.js";
 
 const dataBytesMax = 1024;
 
-type Value = string | number | boolean | null;
+type Value = string | number | boolean | null | Conditions;
+
+interface Conditions {
+  [field: string]: Value | readonly Value[] | undefined;
+}
+
+const isObject = (value: unknown): value is Conditions => !!value && typeof value === "object" && !Array.isArray(value);
 
 /** Selects the conversations that meet all of the given conditions. */
 export interface InboxFilter {
   /** If true, selects conversations that have unread messages or threads, or are marked as unread. */
   unread?: boolean;
   kind?: Kind;
-  /** The required values of top-level custom data fields. A list accepts any of its values, and null matches a missing field. */
+  /** The required values of custom data fields. A list accepts any of its values, null matches a missing field, and an object has nested fields. */
   data?: Record<string, Value | readonly Value[] | undefined>;
   /** Selects the conversations with these IDs. */
   convs?: readonly string[];
@@ -30,17 +36,26 @@ export function keyOf({ unread, kind, data, convs, ...unknown }: InboxFilter): s
 export function errorIn(filter: InboxFilter): ChatError | undefined {
   const { kind = "group", data = {} } = filter;
   const unknown = Object.keys(filter).find((name) => !/^(unread|kind|data|convs)$/.test(name));
-  const isValid = (values: unknown[]) => values.length && values.every((value) => value === null || typeof value !== "object");
+  const isValid = (condition: unknown): boolean => {
+    const values: unknown[] = isObject(condition) ? Object.values(condition) : [condition].flat();
+    return values.length > 0 && values.every(isObject(condition) ? isValid : (value) => value === null || typeof value !== "object");
+  };
   const invalid = (problem: string) => new ChatError("invalid", `invalid inbox filter: ${problem}`);
   if (unknown) return invalid(`unknown field "${unknown}"; use unread, kind, data or convs`);
   if (!/^(direct|group|channel)$/.test(kind)) return invalid("kind must be direct, group or channel");
-  if (!Object.values(data).every((value) => isValid([value].flat()))) return invalid("data values must be scalars or non-empty lists of them");
+  if (!Object.values(data).every(isValid)) return invalid("data values must be scalars, non-empty lists of scalars, or objects with such values");
   return bytesOf(JSON.stringify(data), dataBytesMax) > dataBytesMax ? invalid(`data must be at most ${dataBytesMax} bytes long`) : undefined;
 }
 
 /** Returns whether a row matches a filter, by the same rules as the server. */
 export function matches({ unread, kind, data, convs }: InboxFilter, row: FeedRow): boolean {
   if ((unread && !row.unread && !row.threads && !row.marked_unread) || (kind && kind !== row.kind) || (convs && !convs.includes(row.conv))) return false;
-  const stored = (name: string) => Object.getOwnPropertyDescriptor(row.data ?? {}, name)?.value ?? null;
-  return !data || Object.entries(data).every(([name, values]) => [values].flat().includes(stored(name)));
+  return !data || meets(row.data, data);
+}
+
+function meets(data: unknown, conditions: Conditions): boolean {
+  return Object.entries(conditions).every(([name, condition]) => {
+    const stored = (isObject(data) ? Object.getOwnPropertyDescriptor(data, name)?.value : null) ?? null;
+    return isObject(condition) ? meets(stored, condition) : [condition].flat().includes(stored);
+  });
 }

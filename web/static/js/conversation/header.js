@@ -42,6 +42,7 @@ function about(model, room) {
   if (room.saved) return t("conversation.savedHint");
   if (room.direct) {
     if (model.people.disabled(room.other)) return t("people.accountDisabled");
+    if (model.people.profile(room.other)?.bot) return t("messages.bot");
     if (model.people.status(room.other)) return html`<bdi>${model.people.status(room.other)}</bdi>`; // the avatar shows the presence
     if (model.paused(room.other)) return t("availability.doNotDisturb");
     const state = model.presence(room.other);

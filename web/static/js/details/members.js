@@ -81,7 +81,7 @@ export function Members({ model, room, onAdd }) {
     return html`<li key=${user}><button class="rowb" data-user=${user} aria-haspopup="dialog">
       <${Avatar} id=${user} name=${name} size="s" presence=${user === me ? "on" : model.dot(user)} />
       <span class="grow cut">${user === me ? rich("reactions.ownName", { name: shown }) : shown}</span>
-      ${guests.has(user) && html`<span class="guest-label">${t("people.guest")}</span>`}
+      ${guests.has(user) ? html`<span class="guest-label">${t("people.guest")}</span>` : people.tag(user)}
       <span class="soft role">${state}</span></button></li>`;
   };
   const said = partial ? t("details.partialMembers", { number: room.info?.members.length ?? 0 }) : query && !waiting && tally(matches, total, answer?.partial);

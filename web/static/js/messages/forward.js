@@ -132,7 +132,7 @@ export function Forward({ model, room, log = room.log, item: opened, onClose }) 
   const full = chosen.length === chosenMax;
   const row = (to) => html`<li key=${to.id}><label class="rowb"><${RoomAvatar} model=${model} room=${to} size="s" />
     <span class="grow cut" dir="auto" translate="no">${model.title(to)}</span>
-    ${to.direct && !to.saved && people.isGuest(to.other) && html`<small class="guest-label">${t("people.guest")}</small>`}
+    ${to.direct && !to.saved && people.tag(to.other)}
     ${to.private && html`<${Icon} name="lock" s label=${t("common.encrypted")} />`}
     <input type="checkbox" checked=${chosen.includes(to)} disabled=${full && !chosen.includes(to)} onChange=${() => toggle(to)} /></label></li>`;
   const button = exposed ? t("forward.sendAnyway") : chosen.length > 1 ? t("forward.sendToMany", { count: chosen.length }) : t("common.send");

@@ -126,7 +126,7 @@ export function Message({ item, first, last, again, state, room }) {
   const className = Object.keys(classes).filter((key) => classes[key]).join(" ");
   const author = bot ? html`<${WebhookAuthor} item=${item} room=${room} />` : compact || ((faced || roomy) && first)
     ? html`<div class="name g${colorOf(item.sender)}" dir="auto" translate="no" data-user=${item.sender}>${room.sender(item.sender)}
-        ${room.isGuest(item.sender) && html`<span class="guest-label">${t("people.guest")}</span>`}</div>`
+        ${room.model.people.tag(item.sender)}</div>`
     : html`<span class="sr">${name}: </span>`;
   const sent = html`<time dir="auto" hidden=${isUndated(item)} datetime=${new Date(time).toISOString()} title=${active && exactTime(time)}>
     ${clock(time)}</time>`;

@@ -123,7 +123,6 @@ function shared({ model, room, draft, setFailure, setDialog, leave, targetOf }) 
       if (complete && mentions?.some((word) => !members.has(word))) groups.refresh(groupsMaxAge); // it may be a new user group
       return highlightsOf(text, { mentions, everyone, editedText: item.note?.edited && item.note.text }, context);
     },
-    isGuest: (user) => people.isGuest(user),
     emojiIn: (text) => (room.private ? [] : (model.emoji?.rangesIn(text) ?? [])),
     writable,
     pinned: (item) => pins.has(item.seq),

@@ -31,7 +31,7 @@ export function Profile({ model, user, heading = "h3" }) {
   return html`<div class="hero"><${Avatar} id=${user} name=${name} presence=${user === me ? "on" : model.dot(user)} size="xl" />
     <${heading} dir="auto" translate="no">${name}<//>
     <p class="soft"><span class="mono" dir="ltr" translate="no">${people.handle(user) || user}</span>${status && ` · ${status}`}</p>
-    ${people.isGuest(user) && html`<p><span class="guest-label">${t("people.guest")}</span></p>`}
+    ${people.tag(user) && html`<p>${people.tag(user)}</p>`}
     ${people.status(user) && html`<p class="custom-status" dir="auto">${people.status(user)}</p>`}
     ${about && html`<p dir="auto">${about}</p>`}</div>`;
 }

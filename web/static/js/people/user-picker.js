@@ -62,7 +62,7 @@ export function UserPicker({ model, label, users, onChange, max = Infinity, with
     event.preventDefault();
   };
   const pill = (user) => html`<span key=${user}><${Avatar} id=${user} name=${people.name(user)} size="xs" /><bdi class="cut">${people.name(user)}</bdi>
-    ${people.isGuest(user) && html`<small class="guest-label">${t("people.guest")}</small>`}
+    ${people.tag(user)}
     <button type="button" aria-label=${t("people.removeUser", { name: people.name(user) })} onClick=${() => onChange(users.filter((u) => u !== user))}>
       <${Icon} name="close" s /></button></span>`;
   const offer = (user, i) => html`<li key=${user} role="none">

@@ -33,6 +33,6 @@ export function Person({ people, user, presence }) {
   const name = handle ? label.replace(` (${handle})`, "") : label;
   return html`<${Avatar} id=${user} name=${name} size="s" presence=${presence} />
     <span class="cut" dir="auto" translate="no">${name}</span>
-    ${people.isGuest(user) && html`<span class="guest-label">${t("people.guest")}</span>`}
+    ${people.tag(user)}
     <small class="soft cut" dir="ltr" translate="no">${handle}</small>`;
 }

@@ -1,4 +1,6 @@
+import { html } from "../ui/view.js";
 import { Profiles } from "../../sdk/state/profiles.js";
+import { t } from "../i18n/translate.js";
 import { newLabels } from "../people/names.js";
 
 // The names that people have given themselves. Until one is known, the user id stands for it.
@@ -50,9 +52,10 @@ export class People extends Profiles {
     return expires < Date.now() ? "" : `${emoji} ${text}`.trim();
   }
 
-  /** Returns whether the user is a guest, as far as is known. @param {string} user */
-  isGuest(user) {
-    return !!this.profile(user)?.guest;
+  /** Returns the label of a bot or a guest, as far as is known. @param {string} user */
+  tag(user) {
+    const { bot, guest } = this.profile(user) ?? {};
+    return (bot || guest) && html`<span class="guest-label">${bot ? t("messages.bot") : t("people.guest")}</span>`;
   }
 
   /** Returns whether the user's account is disabled or deleted, as far as is known. @param {string} user */

@@ -69,6 +69,14 @@ export const texts = {
     "unmute": "Stummschaltung aufheben",
     "archive": "Archivieren",
     "unarchive": "Dearchivieren",
+    "block": "Blockieren",
+    "blockUser": "{name} blockieren",
+    "blockTitle": "{name} blockieren?",
+    "blockExplanation": "Diese Person kann dir nicht mehr schreiben und dich nicht zu Gruppen hinzufügen. In gemeinsamen Gruppen " +
+        "seht ihr eure Nachrichten weiterhin, aber ihre Erwähnungen benachrichtigen dich nicht.",
+    "blockedUser": "Du hast {name} blockiert.",
+    "unblock": "Blockierung aufheben",
+    "unblockUser": "Blockierung von {name} aufheben",
     "leave": "Verlassen",
     "leaveTitle": "„{title}“ verlassen?",
     "leaveWarning": "Du erhältst keine neuen Nachrichten mehr. Um zurückzukehren, musst du wieder hinzugefügt werden.",
@@ -406,6 +414,8 @@ export const texts = {
     "writeReply": "Antwort schreiben",
     "send": "Senden",
     "attach": "Dateien anhängen",
+    "attachFile": "Datei anhängen",
+    "camera": "Kamera",
     "removeFile": "{name} entfernen",
     "download": "{name} herunterladen",
     "downloadFailed": "Der Download ist fehlgeschlagen.",
@@ -430,6 +440,7 @@ export const texts = {
         "banned": "Du bist für diese Unterhaltung gesperrt.",
         "slow_mode": "Der langsame Modus ist aktiv. Warte, bevor du die nächste Nachricht sendest.",
         "rate_limited": "Zu viele Anfragen. Versuche es später erneut.",
+        "camera_blocked": "Erlaube dieser App in den Einstellungen den Zugriff auf die Kamera.",
         "rejected_by_app": "{text}"
     }
 };

@@ -66,6 +66,13 @@ export const texts = {
     "unmute": "取消静音",
     "archive": "归档",
     "unarchive": "取消归档",
+    "block": "屏蔽",
+    "blockUser": "屏蔽 {name}",
+    "blockTitle": "屏蔽 {name}？",
+    "blockExplanation": "对方将无法给你发消息或将你加入群组。在共同群组中你们仍能看到彼此的消息，但对方提及你时不会通知你。",
+    "blockedUser": "你已屏蔽 {name}。",
+    "unblock": "取消屏蔽",
+    "unblockUser": "取消屏蔽 {name}",
     "leave": "退出",
     "leaveTitle": "退出“{title}”？",
     "leaveWarning": "你将不再收到新消息。如需返回，须由他人重新添加。",
@@ -375,6 +382,8 @@ export const texts = {
     "writeReply": "输入回复",
     "send": "发送",
     "attach": "添加附件",
+    "attachFile": "添加附件",
+    "camera": "相机",
     "removeFile": "移除 {name}",
     "download": "下载 {name}",
     "downloadFailed": "下载失败。",
@@ -399,6 +408,7 @@ export const texts = {
         "banned": "你在此会话中已被封禁。",
         "slow_mode": "慢速模式已开启。请稍后再发送消息。",
         "rate_limited": "请求过多。请稍后重试。",
+        "camera_blocked": "请在设置中允许此应用使用相机。",
         "rejected_by_app": "{text}"
     }
 };

@@ -39,6 +39,8 @@ export const commonTexts = {
     writeReply: "Write a reply",
     send: "Send",
     attach: "Attach files",
+    attachFile: "Attach a file",
+    camera: "Camera",
     removeFile: "Remove {name}",
     download: "Download {name}",
     downloadFailed: "The download failed.",
@@ -64,6 +66,7 @@ export const commonTexts = {
         banned: "You are banned from this conversation.",
         slow_mode: "Slow mode is on. Wait before you send another message.",
         rate_limited: "Too many requests. Try again later.",
+        camera_blocked: "Allow camera access for this app in the settings.",
         rejected_by_app: "{text}",
     },
 };

@@ -62,6 +62,13 @@ export declare const shellTexts: {
     unmute: string;
     archive: string;
     unarchive: string;
+    block: string;
+    blockUser: string;
+    blockTitle: string;
+    blockExplanation: string;
+    blockedUser: string;
+    unblock: string;
+    unblockUser: string;
     leave: string;
     leaveTitle: string;
     leaveWarning: string;

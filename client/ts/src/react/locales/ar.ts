@@ -81,6 +81,14 @@ export const texts: object = {
   "unmute": "إلغاء الكتم",
   "archive": "أرشفة",
   "unarchive": "إلغاء الأرشفة",
+  "block": "حظر",
+  "blockUser": "حظر {name}",
+  "blockTitle": "هل تريد حظر {name}؟",
+  "blockExplanation": "لن يتمكن هذا الشخص من مراسلتك أو إضافتك إلى مجموعات. سيظل كل منكما يرى رسائل الآخر في المجموعات المشتركة، " +
+    "لكن لن تصلك إشعارات بإشاراته.",
+  "blockedUser": "لقد حظرت {name}.",
+  "unblock": "إلغاء الحظر",
+  "unblockUser": "إلغاء حظر {name}",
   "leave": "مغادرة",
   "leaveTitle": "هل تريد مغادرة «{title}»؟",
   "leaveWarning": "لن تصلك رسائل جديدة. للعودة، يجب أن تتم إضافتك من جديد.",
@@ -499,6 +507,8 @@ export const texts: object = {
   "writeReply": "اكتب ردًا",
   "send": "إرسال",
   "attach": "إرفاق ملفات",
+  "attachFile": "إرفاق ملف",
+  "camera": "الكاميرا",
   "removeFile": "إزالة {name}",
   "download": "تنزيل {name}",
   "downloadFailed": "فشل التنزيل.",
@@ -523,6 +533,7 @@ export const texts: object = {
     "banned": "تم منعك من هذه المحادثة.",
     "slow_mode": "الوضع البطيء مفعّل. انتظر قبل إرسال رسالة أخرى.",
     "rate_limited": "طلبات كثيرة جدًا. حاول مرة أخرى لاحقًا.",
+    "camera_blocked": "اسمح لهذا التطبيق بالوصول إلى الكاميرا من الإعدادات.",
     "rejected_by_app": "{text}"
   }
 };

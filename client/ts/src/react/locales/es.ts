@@ -72,6 +72,14 @@ export const texts: object = {
   "unmute": "Dejar de silenciar",
   "archive": "Archivar",
   "unarchive": "Desarchivar",
+  "block": "Bloquear",
+  "blockUser": "Bloquear a {name}",
+  "blockTitle": "¿Bloquear a {name}?",
+  "blockExplanation": "Esta persona no podrá enviarte mensajes ni añadirte a grupos. En los grupos en común verás sus mensajes y " +
+    "verá los tuyos, pero sus menciones no te notificarán.",
+  "blockedUser": "Has bloqueado a {name}.",
+  "unblock": "Desbloquear",
+  "unblockUser": "Desbloquear a {name}",
   "leave": "Salir",
   "leaveTitle": "¿Salir de «{title}»?",
   "leaveWarning": "No recibirás mensajes nuevos. Para volver, tendrán que añadirte de nuevo.",
@@ -427,6 +435,8 @@ export const texts: object = {
   "writeReply": "Escribe una respuesta",
   "send": "Enviar",
   "attach": "Adjuntar archivos",
+  "attachFile": "Adjuntar un archivo",
+  "camera": "Cámara",
   "removeFile": "Quitar {name}",
   "download": "Descargar {name}",
   "downloadFailed": "No se pudo descargar.",
@@ -451,6 +461,7 @@ export const texts: object = {
     "banned": "Te han vetado de esta conversación.",
     "slow_mode": "El modo lento está activado. Espera antes de enviar otro mensaje.",
     "rate_limited": "Demasiadas solicitudes. Inténtalo de nuevo más tarde.",
+    "camera_blocked": "Permite que esta app use la cámara en los ajustes.",
     "rejected_by_app": "{text}"
   }
 };

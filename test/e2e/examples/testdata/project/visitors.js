@@ -4,8 +4,8 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import { connect } from "@chatnode/client";
 
-/** Tests the tutorial's recipe for anonymous visitors. */
-export async function checkVisitors({ visit, cleanUp }, backend) {
+/** Tests the support desk's recipe for anonymous visitors. */
+export async function checkVisitors({ visit, openTickets, cleanUp }, backend) {
   const server = createServer(visit).listen(0, "127.0.0.1");
   await once(server, "listening");
   const arrive = async (headers) => {
@@ -14,11 +14,23 @@ export async function checkVisitors({ visit, cleanUp }, backend) {
   };
   const get = ({ token }, path) => fetch(`${process.env.NODE}/v1/${path}`, { headers: { Authorization: `Bearer ${token}` } });
 
+  const { cursor } = await backend.changes.read();
   const [amy, ben] = [await arrive(), await arrive()];
   const chat = connect(process.env.NODE, { token: amy.token });
   await chat.send({ conv: amy.conv, text: "Where is my parcel?" });
   assert.equal(chat.welcome.guest, true);
   chat.close();
+  const tickets = async (filter) => {
+    const all = [];
+    for await (const { conv, data } of backend.conversations.list(filter)) all.push([conv, data]);
+    return all;
+  };
+  const isOpen = { data: { status: "open" } };
+  await assert.rejects(openTickets(cursor, async () => assert.equal((await tickets(isOpen)).length, 0, "opened")), /opened/);
+  assert.deepEqual(await tickets(isOpen), [[amy.conv, isOpen.data]]); // ben has not written
+  const { rows } = await backend.users.conversations("sam", { filter: isOpen });
+  assert.deepEqual(rows.map(({ conv, title }) => [conv, title]), [[amy.conv, undefined]]);
+  assert.match((await backend.users.profile(amy.conv)).name, /^Visitor \w{4}$/);
   const returned = await arrive({ cookie: `theme=dark; ${amy.cookie}` });
   for (const reader of [returned, { token: await backend.token("sam") }]) {
     assert.match(await (await get(reader, `conversations/${amy.conv}/messages`)).text(), /Where is my parcel/);

@@ -3,6 +3,8 @@
 export const getRandomValues = (bytes) => crypto.getRandomValues(bytes);
 export const setStringAsync = async (text) => (globalThis.clipboard = text);
 export const launchImageLibraryAsync = async () => ({ assets: [{ uri: "file:///IMG_1.HEIC", fileName: "IMG_1.HEIC", mimeType: "image/heic" }] });
+export const launchCameraAsync = launchImageLibraryAsync;
+export const requestCameraPermissionsAsync = async () => ({ granted: true });
 export const SaveFormat = { JPEG: "jpeg", PNG: "png" };
 
 async function saveAsync({ format }) {
