@@ -36,6 +36,7 @@ type Deps struct {
 	Marks     *session.Marks                                                              // of the whole node
 	Follow    func(user chat.UserID, seq uint64, moved func(shard.GroupID)) (stop func()) // as [session.Deps] has it
 	Presence  *presence.Tracker
+	Typing    func(chat.ConvID, chat.UserID) // see [session.Deps]
 	Sharing   *session.Sharing
 	Registry  *session.Registry
 	Sender    *session.Sender // shared with the WebSocket API

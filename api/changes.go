@@ -22,6 +22,8 @@ type changesRequest struct {
 	Limit  int      `json:"limit"`
 	Types  []string `json:"types"`
 	Slots  string   `json:"slots"`
+
+	Current bool `json:"current"`
 }
 
 // changesQuery is a validated changesRequest.
@@ -30,10 +32,12 @@ type changesQuery struct {
 	cursor changestream.Cursor // without offsets if the request has none
 	slots  changestream.Slots
 	wait   time.Duration
+
+	current bool
 }
 
 func (req *changesRequest) parse(waitMax time.Duration) (q changesQuery, err error) {
-	q.Limit, q.slots = cmp.Or(req.Limit, changesLimitDefault), changestream.AllSlots()
+	q.Limit, q.slots, q.current = cmp.Or(req.Limit, changesLimitDefault), changestream.AllSlots(), req.Current
 	if q.Limit < 1 || q.Limit > changes.EntriesMax {
 		return q, invalid(fmt.Sprintf("limit must be between 1 and %d", changes.EntriesMax))
 	}
@@ -70,7 +74,7 @@ func (s *Server) readChanges(c *call) error {
 			return err
 		}
 		s.deps.Logger.Info("a consumer started to read the change stream", "user", string(c.who.User), "slots", q.slots.String())
-		return c.changesPage(changestream.Page{}, cursor)
+		return c.changesPage(&q, changestream.Page{}, cursor)
 	}
 	r, err := s.deps.Changes.Open(q.cursor)
 	if err != nil {
@@ -82,7 +86,7 @@ func (s *Server) readChanges(c *call) error {
 	case err != nil:
 		return ended(c.ctx(), err)
 	case len(page.Entries) > 0 || q.wait == 0:
-		return c.changesPage(page, r.Cursor())
+		return c.changesPage(&q, page, r.Cursor())
 	}
 	return c.waiting("long polls", func() error { return s.pollChanges(c, r, &q, page) })
 }
@@ -102,7 +106,7 @@ func (s *Server) pollChanges(c *call, r *changestream.Reader, q *changesQuery, p
 		case <-again:
 		case <-r.Changed():
 		case <-end.C:
-			return c.changesPage(page, r.Cursor())
+			return c.changesPage(q, page, r.Cursor())
 		case <-s.draining():
 			return s.drained()
 		case <-c.ctx().Done():
@@ -113,12 +117,16 @@ func (s *Server) pollChanges(c *call, r *changestream.Reader, q *changesQuery, p
 		}
 		page.Partial = page.Partial || err != nil
 	}
-	return c.changesPage(page, r.Cursor())
+	return c.changesPage(q, page, r.Cursor())
 }
 
-func (c *call) changesPage(page changestream.Page, next changestream.Cursor) error {
+func (c *call) changesPage(q *changesQuery, page changestream.Page, next changestream.Cursor) error {
 	if err := c.reverify(); err != nil {
 		return err
 	}
-	return c.blob(http.StatusOK, changestream.AppendJSON(nil, page, next))
+	body := changestream.AppendJSON(nil, page, next)
+	if q.current {
+		return c.withCurrent(body, page.Entries, c.readNotes)
+	}
+	return c.blob(http.StatusOK, body)
 }

@@ -26,7 +26,7 @@ const (
 // person is a user with their profile.
 type person struct {
 	User chat.UserID `json:"user"`
-	profile
+	storedProfile
 	profileData
 	Status   chat.CustomStatus `json:"status,omitzero"`
 	Address  string            `json:"address,omitempty"`
@@ -39,7 +39,7 @@ type person struct {
 func personOf(u chat.UserID, stored []byte) (person, error) {
 	p := person{User: u}
 	if len(stored) > 0 {
-		if err := json.Unmarshal(stored, &p.profile); err != nil {
+		if err := json.Unmarshal(stored, &p.storedProfile); err != nil {
 			return p, chat.E("profile", chat.Internal, "", err)
 		}
 	}

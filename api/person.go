@@ -10,6 +10,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/internal/portablejson"
 	"github.com/chatnode/chatnode/service/account"
@@ -21,6 +22,29 @@ type profile struct {
 	Name   string `json:"name,omitempty"`
 	About  string `json:"about,omitempty"`
 	Avatar string `json:"avatar,omitempty"` // the URL of the avatar image
+}
+
+// storedProfile also has what a request to replace the profile leaves unchanged.
+type storedProfile struct {
+	profile
+	botCommands
+}
+
+// botCommands is the list of a bot's commands, in a request or a response.
+type botCommands struct {
+	Commands []chat.Command `json:"commands,omitempty"`
+}
+
+// encode returns the bytes to store, which are nil for an empty profile.
+func (p *storedProfile) encode() ([]byte, error) {
+	b, err := json.Marshal(p)
+	switch {
+	case err != nil || string(b) == "{}":
+		return nil, err
+	case len(b) > user.ProfileBytesMax:
+		return nil, chat.E("profile", chat.TooLarge, fmt.Sprintf("the profile is too large: the limit is %d bytes", user.ProfileBytesMax), nil)
+	}
+	return b, nil
 }
 
 // profileTextMax is the maximum length of the about text and the avatar URL.
@@ -45,7 +69,7 @@ type profileRequest struct {
 }
 
 func (s *Server) setProfile(c *call, body profileRequest) error {
-	p := body.profile
+	p := storedProfile{profile: body.profile}
 	name, err := account.DisplayName(p.Name)
 	p.Name = name
 	switch {
@@ -57,15 +81,16 @@ func (s *Server) setProfile(c *call, body profileRequest) error {
 	if p.Avatar, err = s.checkAvatar(c, p.Avatar); err != nil {
 		return err
 	}
-	b, err := json.Marshal(p)
+	if s.deps.Backend.Level() >= fsm.Level8 {
+		old, err := s.ownProfile(c)
+		if err != nil {
+			return err
+		}
+		p.botCommands = old.botCommands
+	}
+	b, err := p.encode() // the state machine would reject a large profile only after the custom data has changed
 	if err != nil {
 		return err
-	}
-	if len(b) > user.ProfileBytesMax { // the state machine would reject it only after the custom data has changed
-		return chat.E("profile", chat.TooLarge, fmt.Sprintf("the profile is too large: the limit is %d bytes", user.ProfileBytesMax), nil)
-	}
-	if p == (profile{}) {
-		b = nil
 	}
 	if body.Data != "" { // first, so that invalid data changes nothing
 		if err := s.deps.Accounts.SetProfileData(c.ctx(), c.who.User, body.Data); err != nil {
@@ -76,7 +101,35 @@ func (s *Server) setProfile(c *call, body profileRequest) error {
 		return err
 	}
 	card, err := s.deps.Accounts.Card(c.ctx(), &c.who, c.who.User)
-	return c.ok(person{User: c.who.User, profile: p, profileData: profileData{card.Data}, Status: card.Status}, err)
+	return c.ok(person{User: c.who.User, storedProfile: p, profileData: profileData{card.Data}, Status: card.Status}, err)
+}
+
+// setCommands replaces the commands in a bot's profile.
+func (s *Server) setCommands(c *call, body botCommands) error {
+	err := cmp.Or(
+		s.deps.Backend.Level().Require(fsm.Level8, "commands", "listing a bot's commands"),
+		require(body.Commands != nil, "the commands field is required; send an empty list to remove all commands"),
+		chat.CheckCommands(body.Commands),
+	)
+	if err != nil {
+		return err
+	}
+	card, err := s.deps.Accounts.Card(c.ctx(), &c.who, c.who.User)
+	if err != nil {
+		return err
+	} else if !card.Bot {
+		return chat.E("commands", chat.Forbidden, "only a bot can have commands; create one with chatnode user add NAME --bot, and use its API key", nil)
+	}
+	p, err := personOf(c.who.User, card.Profile)
+	if err != nil {
+		return err
+	}
+	p.botCommands = body
+	b, err := p.encode()
+	if err != nil {
+		return err
+	}
+	return c.ok(body, s.deps.Accounts.SetProfile(c.ctxFor(fmt.Sprintf("%q", body)), c.who.User, b))
 }
 
 func isWebAddress(s string) bool {

@@ -124,13 +124,13 @@ func (c *call) ownPicturePath() string {
 	return "/v1/users/" + url.PathEscape(string(c.who.User)) + "/picture?v="
 }
 
-func (s *Server) ownProfile(c *call) (profile, error) {
+func (s *Server) ownProfile(c *call) (storedProfile, error) {
 	b, err := s.deps.Accounts.Profile(c.ctx(), c.who.User)
 	if err != nil {
-		return profile{}, err
+		return storedProfile{}, err
 	}
 	p, err := personOf(c.who.User, b)
-	return p.profile, err
+	return p.storedProfile, err
 }
 
 func (s *Server) setOwnPicture(c *call) error {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"net/http"
 	"strings"
 
 	"github.com/chatnode/chatnode/chat"
@@ -33,6 +34,15 @@ func (s *Server) presence(c *call) error {
 		return s.deps.Presence.Look(ctx, c.who.User, seen.Users, session.Knows(s.deps.Backend), pauses), nil
 	})
 	return c.reply(&wire.Reply{Type: wire.PresenceType, Conv: conv, Presence: wire.PresenceBody{Users: found}}, err)
+}
+
+// typing shows the other members that the caller is typing.
+func (s *Server) typing(c *call) error {
+	if _, err := c.fetch(&wire.InfoRequest{Header: wire.Header{Conv: c.conv}, Level: wire.Leader}); err != nil {
+		return err
+	}
+	s.deps.Typing(c.conv, c.who.User)
+	return c.NoContent(http.StatusNoContent)
 }
 
 // checkSetting validates the value of a setting that the server interprets. All other settings belong to clients and are

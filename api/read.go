@@ -60,20 +60,22 @@ func (s *Server) view(name string) handler {
 		q := &c.query
 		req := q.page(c.conv)
 		req.View, req.Target = name, c.seq
+		q.flag("current")
 		if name == wire.ViewMessages && q.Get("view") == wire.ViewFiles {
 			req.View = wire.ViewFiles
 		} else if q.Has("view") && q.Get("view") != name {
 			q.fault("view", name)
 		}
 		q.err = cmp.Or(q.err, session.CheckLevel(s.deps.Backend.Level(), req))
-		return c.reply(c.fetch(req))
+		return c.page(c.fetch(req))
 	}
 }
 
 func (s *Server) entries(c *call) error {
 	wait, req := c.query.wait(s.cfg.WaitMax, "after"), c.query.page(c.conv)
+	c.query.flag("current") // a long poll must not wait before it rejects the value
 	if wait == 0 {
-		return c.reply(c.fetch(req))
+		return c.page(c.fetch(req))
 	}
 	return c.waiting("long polls", func() error { return s.poll(c, session.HistoryQuery(req, c.reader()), wait) })
 }
@@ -111,7 +113,7 @@ func (s *Server) poll(c *call, q reads.Query, wait time.Duration) error {
 		case err != nil:
 			return err
 		case len(got.Entries) > 0 || !got.Grows():
-			return c.reply(session.PageReply(&q, &got), nil)
+			return c.page(session.PageReply(&q, &got), nil)
 		// The leader tells of an entry before its own state shows it, and long before
 		// another replica does. Nothing tells of it again, so what is known to be there
 		// is read as of now, at any level.
@@ -131,7 +133,7 @@ func (s *Server) poll(c *call, q reads.Query, wait time.Duration) error {
 			if last == nil {
 				return err
 			}
-			return c.reply(session.PageReply(&q, last), nil)
+			return c.page(session.PageReply(&q, last), nil)
 		case <-c.ctx().Done():
 			return c.gone()
 		}

@@ -63,8 +63,9 @@ func (s *Server) conversationRoutes() {
 }
 
 func (s *Server) messageRoutes() {
-	view := []string{"before", "after", "around", "time", "limit", "view", "consistency", "min_seq"}
-	s.route(getHead, convPath+"/entries", authz.Frame(wire.History), s.entries, "before", "after", "around", "time", "limit", "wait", "consistency", "min_seq")
+	view := []string{"before", "after", "around", "time", "limit", "view", "consistency", "min_seq", "current"}
+	s.route(getHead, convPath+"/entries", authz.Frame(wire.History), s.entries,
+		"before", "after", "around", "time", "limit", "wait", "consistency", "min_seq", "current")
 	s.route(getHead, convPath+"/messages", authz.Frame(wire.History), s.view(wire.ViewMessages), view...)
 	s.route(getHead, convPath+"/timeline", authz.Frame(wire.History), s.view(wire.ViewTimeline), view...)
 	s.route(getHead, convPath+"/answers", authz.Frame(wire.History), s.view(wire.ViewAnswers), view...)
@@ -73,12 +74,14 @@ func (s *Server) messageRoutes() {
 	s.route(getHead, convPath+"/proof", authz.Frame(wire.Proof), s.proof, "seq", "from_size", "size", "consistency", "min_seq")
 	s.route(getHead, convPath+"/marks", authz.Read(authz.Reads), s.readers)
 	s.route("POST", convPath+"/answers/read", authz.Frame(wire.MarkThread), s.markThread)
+	s.route("POST", convPath+"/typing", authz.Send(authz.Reads), s.typing)
 	s.route("POST", convPath+"/messages", authz.Frame(wire.Send), s.write(wire.Send))
 	s.route("PATCH", messagePath, authz.Frame(wire.Edit), s.write(wire.Edit))
 	s.route("DELETE", messagePath, authz.Frame(wire.Erase), s.write(wire.Erase))
 	s.route("PUT", messagePath+"/reaction", authz.Frame(wire.React), s.write(wire.React))
 	s.route(getHead, messagePath+"/reactions", authz.Frame(wire.Reactions), s.reactions, "text", "limit", "page")
 	s.route("DELETE", messagePath+"/preview", authz.Frame(wire.DropPreview), s.write(wire.DropPreview))
+	s.route("POST", messagePath+"/close", authz.Frame(wire.ClosePoll), s.write(wire.ClosePoll))
 	s.route("PUT", messagePath+"/pin", authz.Frame(wire.Pin), s.write(wire.Pin))
 	s.route("DELETE", messagePath+"/pin", authz.Frame(wire.Pin), s.write(wire.Unpin))
 	s.route(getHead, messagePath+"/thread", authz.Frame(wire.History), s.view(wire.ViewThread), view...)
@@ -151,6 +154,7 @@ func (s *Server) accountRoutes() {
 	s.route(getHead, "/v1/profile", authz.Read(authz.Allowed), s.profile)
 	s.route("PUT", "/v1/profile", authz.Profile(authz.Allowed), withBody(s.setProfile))
 	s.route("PUT", "/v1/profile/data", authz.Profile(authz.Allowed), withBody(s.setProfileData))
+	s.route("PUT", "/v1/profile/commands", authz.Profile(authz.Allowed), withBody(s.setCommands))
 	s.route("PUT", "/v1/profile/status", authz.Profile(authz.Allowed), withBody(s.setStatus))
 	s.route("PUT DELETE", "/v1/profile/picture", authz.Profile(authz.Allowed), s.withPictures(s.setOwnPicture))
 	s.route(getHead, "/v1/do-not-disturb", authz.Read(authz.Allowed), s.doNotDisturb)

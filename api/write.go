@@ -56,7 +56,7 @@ func (s *Server) frame(c *call, t wire.Type) (wire.Request, error) {
 	if err != nil {
 		return nil, err
 	}
-	if len(b) == 0 && (t == wire.Pin || c.Path() == joinPath || c.Request().Method == http.MethodDelete) { // which have nothing to say
+	if len(b) == 0 && (t == wire.Pin || t == wire.ClosePoll || c.Path() == joinPath || c.Request().Method == http.MethodDelete) { // which have nothing to say
 		b = []byte("{}")
 	}
 	return wire.ReadBody(t, unsafe.String(unsafe.SliceData(b), len(b))) // nobody writes to b again
@@ -72,6 +72,8 @@ func (c *call) complete(req wire.Request) error {
 	case *wire.ReactRequest:
 		req.Target = c.seq
 	case *wire.DropPreviewRequest:
+		req.Target = c.seq
+	case *wire.ClosePollRequest:
 		req.Target = c.seq
 	case *wire.PinRequest:
 		req.Target = c.seq

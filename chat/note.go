@@ -23,6 +23,9 @@ type Note struct {
 
 	Preview *LinkPreview // if not nil, replaces the message's link preview; see [Entry.Preview]
 
+	Buttons    []Button // if not nil, replaces the message's buttons; see [Entry.Buttons]
+	PollClosed bool     // the message is a poll that has been closed
+
 	// The remaining fields describe the latest edit. [Entry.Content] combines them with the message.
 	ContentType string // if not empty, replaces the message's content type
 	Data        Data   // if not empty, replaces the message's custom data
@@ -44,7 +47,7 @@ const RepliersMax = 3
 
 // Empty reports whether the message has no edits, replies, reactions or preview changes, and is not deleted.
 func (n *Note) Empty() bool {
-	return n.Edit == 0 && !n.Erased && n.Replies == 0 && len(n.Reactions) == 0 && n.Preview == nil
+	return n.Edit == 0 && !n.Erased && n.Replies == 0 && len(n.Reactions) == 0 && n.Preview == nil && !n.PollClosed
 }
 
 // OwnReactions returns all of the caller's reactions to the message, oldest first.
@@ -74,15 +77,17 @@ func (n *Note) Apply(e *Entry, self UserID) {
 		n.RepliedMS, n.Repliers = e.TimeMS, AddReplier(n.Repliers, e.Sender)
 	case Edit:
 		s := e.Structure()
-		n.Preview = cmp.Or(s.Preview, n.Preview)
+		n.Preview, n.PollClosed = cmp.Or(s.Preview, n.Preview), n.PollClosed || s.PollClosed
 		if !e.Erased() && !s.AsSent { // an erased edit is always followed by a later edit or the deletion
 			n.Text, n.Edit, n.EditedMS = e.Body.Text, e.Seq, e.TimeMS
 			n.ContentType, n.Data, n.More, n.Streamed = e.Body.ContentType, s.Data, s.More, s.Streamed
+			n.Buttons = s.Buttons
 		}
 	case Redact:
 		n.Text, n.Edit, n.EditedMS, n.Erased = "", 0, 0, true
 		n.Reactions, n.Own, n.OwnOthers, n.Preview = nil, "", nil, nil
 		n.ContentType, n.Data, n.More, n.Streamed = "", "", false, false
+		n.Buttons, n.PollClosed = nil, false
 	case React:
 		n.Reactions = ReplaceReaction(n.Reactions, e.Body.Title, e.Body.Text)
 		if e.Sender == self {

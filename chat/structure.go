@@ -15,12 +15,17 @@ type Structure struct {
 
 	Forward *Origin      `json:"forward"` // the source of a forwarded message; nil otherwise
 	Preview *LinkPreview `json:"preview"` // the link preview; later entries may replace it, see [Entry.Preview]
-	AsSent  bool         `json:"as_sent"` // this edit changes only the link preview of a message that was never edited
+	AsSent  bool         `json:"as_sent"` // this edit changes only the link preview of a message that was never edited, or closes a poll
 
 	Data      Data `json:"data"`      // the application's custom data
 	More      bool `json:"more"`      // the message is being streamed, so further edits will follow
 	Streamed  bool `json:"streamed"`  // this edit continues or finishes a streamed message, so clients do not label the message as edited
 	Rewritten bool `json:"rewritten"` // the before-send webhook replaced the author's text
+
+	Buttons    []Button   `json:"buttons,omitzero"`      // in an edit, they replace the message's buttons unless they are nil
+	Click      string     `json:"click,omitempty"`       // the value of the button that this reply has clicked
+	Poll       *PollRules `json:"poll,omitempty"`        // set if the message is a poll; see [Entry.Poll]
+	PollClosed bool       `json:"poll_closed,omitempty"` // the poll is closed as of this edit
 
 	Webhook *WebhookAuthor `json:"webhook"` // the incoming webhook that posted the message; nil for other messages
 

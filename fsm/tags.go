@@ -5,7 +5,7 @@ package fsm
 
 // Conversations; see fsm/conv.
 var (
-	TagAppend                = declare(1, Level1, keyed, adds).also(6, Level2).also(14, Level3).also(54, Level4).also(560, Level7)
+	TagAppend                = declare(1, Level1, keyed, adds).also(6, Level2).also(14, Level3).also(54, Level4).also(560, Level7).also(640, Level8)
 	TagCreate                = declare(2, Level1, keyed, adds)
 	TagChangeMembers         = declare(3, Level1, keyed, overwritesSubjects(ByCommand))
 	TagMarks                 = declare(4, Level2, keyed, advances)
@@ -37,7 +37,7 @@ var (
 	TagEraseBatch            = declare(49, Level4, keyed, versioned)
 	TagEraseUser             = declare(50, Level4, keyed, final)
 	TagReport                = declare(51, Level4, keyed, adds)
-	TagEditLevel4            = declare(55, Level4, keyed, overwritesSubjects(ByCommand)).also(561, Level7)
+	TagEditLevel4            = declare(55, Level4, keyed, overwritesSubjects(ByCommand)).also(561, Level7).also(641, Level8)
 	TagJoin                  = declare(58, Level4, keyed, overwritesSubjects(ByCommand))
 	TagSetDefault            = declare(59, Level4, keyed, overwrites(ByKey, "default"))
 	TagRestrict              = declare(65, Level4, keyed, overwritesSubjects(ByCommand))
@@ -52,6 +52,7 @@ var (
 	TagImport                = declare(78, Level4, keyed, versioned).also(88, Level5)
 	TagSyncMembers           = declare(83, Level4, keyed, overwritesSubjects(ByCommand))
 	TagReact                 = declare(89, Level5, keyed, overwritesSubjects(ByCommand))
+	TagClosePoll             = declare(642, Level8, keyed, final)
 	TagProbe                 = declare(99, (levelNewest+1)*levelsAhead, keyed, advances) // only for tests of upgrades; see conv.Probe
 	TagBackfill              = declare(201, Level2, wholeGroup, local)
 	TagEnableChanges         = declare(220, Level4, wholeGroup, overwrites(ByKey, "changes"))

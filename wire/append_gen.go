@@ -173,6 +173,22 @@ func (v *SendRequest) appendFields(dst []byte) []byte {
 		dst = append(dst, `,"more":`...)
 		dst = strconv.AppendBool(dst, v.More)
 	}
+	if len(v.Buttons) > 0 {
+		dst = append(dst, `,"buttons":`...)
+		dst = append(dst, '[')
+		for items := v.Buttons; len(items) > 0; items = items[1:] {
+			dst = append(braces(appendButton(dst, &items[0]), len(dst)), ',')
+		}
+		dst = closeList(dst)
+	}
+	if v.Click != "" {
+		dst = append(dst, `,"click":`...)
+		dst = AppendString(dst, string(v.Click))
+	}
+	if v.Poll != nil {
+		dst = append(dst, `,"poll":`...)
+		dst = braces(appendNewPoll(dst, &*v.Poll), len(dst))
+	}
 	return dst
 }
 
@@ -583,6 +599,14 @@ func (v *EditRequest) appendFields(dst []byte) []byte {
 		dst = append(dst, `,"more":`...)
 		dst = strconv.AppendBool(dst, v.More)
 	}
+	if v.Buttons != nil {
+		dst = append(dst, `,"buttons":`...)
+		dst = append(dst, '[')
+		for items := v.Buttons; len(items) > 0; items = items[1:] {
+			dst = append(braces(appendButton(dst, &items[0]), len(dst)), ',')
+		}
+		dst = closeList(dst)
+	}
 	return dst
 }
 
@@ -832,6 +856,16 @@ func (v *KeysRequest) appendFields(dst []byte) []byte {
 	return dst
 }
 
+func (v *ClosePollRequest) appendFields(dst []byte) []byte {
+	dst = append(dst, `,"conv":`...)
+	dst = AppendString(dst, string(v.Conv))
+	dst = append(dst, `,"id":`...)
+	dst = appendID(dst, v.ID, v.Capitals)
+	dst = append(dst, `,"target":`...)
+	dst = strconv.AppendUint(dst, uint64(v.Target), 10)
+	return dst
+}
+
 func appendProblem(dst []byte, v *Problem) []byte {
 	dst = append(dst, `,"type":`...)
 	dst = AppendString(dst, string(ProblemType+v.Code))
@@ -949,6 +983,32 @@ func appendSource(dst []byte, v *Source) []byte {
 	dst = AppendString(dst, string(v.Conv))
 	dst = append(dst, `,"seq":`...)
 	dst = strconv.AppendUint(dst, uint64(v.Seq), 10)
+	return dst
+}
+
+func appendButton(dst []byte, v *chat.Button) []byte {
+	dst = append(dst, `,"label":`...)
+	dst = AppendString(dst, string(v.Label))
+	dst = append(dst, `,"value":`...)
+	dst = AppendString(dst, string(v.Value))
+	if v.Style != "" {
+		dst = append(dst, `,"style":`...)
+		dst = AppendString(dst, string(v.Style))
+	}
+	return dst
+}
+
+func appendNewPoll(dst []byte, v *chat.NewPoll) []byte {
+	dst = append(dst, `,"options":`...)
+	dst = append(dst, '[')
+	for items := v.Options; len(items) > 0; items = items[1:] {
+		dst = append(AppendString(dst, string(items[0])), ',')
+	}
+	dst = closeList(dst)
+	if v.Multiple {
+		dst = append(dst, `,"multiple":`...)
+		dst = strconv.AppendBool(dst, v.Multiple)
+	}
 	return dst
 }
 
@@ -1207,6 +1267,18 @@ func appendNote(dst []byte, v *chat.Note) []byte {
 	if v.Streamed {
 		dst = append(dst, `,"streamed":`...)
 		dst = strconv.AppendBool(dst, v.Streamed)
+	}
+	if v.Buttons != nil {
+		dst = append(dst, `,"buttons":`...)
+		dst = append(dst, '[')
+		for items := v.Buttons; len(items) > 0; items = items[1:] {
+			dst = append(braces(appendButton(dst, &items[0]), len(dst)), ',')
+		}
+		dst = closeList(dst)
+	}
+	if v.PollClosed {
+		dst = append(dst, `,"poll_closed":`...)
+		dst = strconv.AppendBool(dst, v.PollClosed)
 	}
 	return dst
 }

@@ -134,7 +134,7 @@ func (v *SendRequest) Check() error {
 		return invalid("the to field must be a user ID of " + chat.UserIDRule)
 	case v.Conv != "" && !chat.ValidConvID(v.Conv):
 		return invalid("conv must be a conversation ID of " + idCharacters)
-	case !v.given.has(fText) && len(v.Attachments) == 0 && !v.Forwards():
+	case !v.given.has(fText) && len(v.Attachments) == 0 && !v.Forwards() && !v.More:
 		return invalid("the text field is required")
 	case v.given.has(fAfter) && v.After.IsZero():
 		return invalid("the after field must be a UUID")
@@ -145,7 +145,7 @@ func (v *SendRequest) Check() error {
 	case len(v.ContentType) > chat.ContentTypeMax:
 		return tooLarge("content_type must be at most %d bytes long", chat.ContentTypeMax)
 	}
-	return cmp.Or(v.checkText(v.Text), checkData(v.Data), v.CheckCopy())
+	return cmp.Or(v.checkText(v.Text), checkData(v.Data), v.CheckCopy(), v.CheckControls())
 }
 
 // Check implements [Request].
@@ -292,7 +292,7 @@ func (v *EditRequest) Check() error {
 	if len(v.ContentType) > chat.ContentTypeMax {
 		return tooLarge("content_type must be at most %d bytes long", chat.ContentTypeMax)
 	}
-	return cmp.Or(v.checkAct(v.Target), require(v.Text != "", "the text field is required"), v.checkText(v.Text), checkData(v.Data))
+	return cmp.Or(v.checkAct(v.Target), require(v.Text != "", "the text field is required"), v.checkText(v.Text), checkData(v.Data), checkButtons(v.Buttons))
 }
 
 // Check implements [Request].

@@ -145,7 +145,7 @@ func invalid(msg string) error { return chat.E("decode", chat.Invalid, msg, nil)
 // field identifies a field name by number.
 type field uint8
 
-type fieldSet [(fieldCount + 63) / 64]uint64
+type fieldSet [(int(fieldCount) + 63) / 64]uint64
 
 func (s *fieldSet) has(f field) bool { return s[f/64]&(1<<(f%64)) != 0 }
 func (s *fieldSet) add(f field)      { s[f/64] |= 1 << (f % 64) }

@@ -103,6 +103,49 @@ func (d *Decoder) readSource(name string, v *Source) {
 	}
 }
 
+func (d *Decoder) readButton(name string, v *chat.Button) {
+	o := d.object(name)
+	for o.next(d) {
+		switch key := o.key; key {
+		case "label":
+			if o.once(d, fLabel) {
+				v.Label = string(d.string(key))
+			}
+		case "value":
+			if o.once(d, fValue) {
+				v.Value = string(d.string(key))
+			}
+		case "style":
+			if o.once(d, fStyle) {
+				v.Style = string(d.string(key))
+			}
+		default:
+			d.p.skip()
+		}
+	}
+}
+
+func (d *Decoder) readNewPoll(name string, v *chat.NewPoll) {
+	o := d.object(name)
+	for o.next(d) {
+		switch key := o.key; key {
+		case "options":
+			if o.once(d, fOptions) {
+				for l := d.list(key); d.item(&l, 10); {
+					i := grow(&v.Options)
+					v.Options[i] = string(d.string(key))
+				}
+			}
+		case "multiple":
+			if o.once(d, fMultiple) {
+				v.Multiple = d.bool(key)
+			}
+		default:
+			d.p.skip()
+		}
+	}
+}
+
 func (d *Decoder) readFeedFilter(name string, v *FeedFilter) {
 	o := d.object(name)
 	for o.next(d) {
@@ -411,6 +454,18 @@ func (d *Decoder) readNote(name string, v *chat.Note) {
 		case "streamed":
 			if o.once(d, fStreamed) {
 				v.Streamed = d.bool(key)
+			}
+		case "buttons":
+			if o.once(d, fButtons) {
+				v.Buttons = []chat.Button{}
+				for l := d.list(key); d.item(&l, 10); {
+					i := grow(&v.Buttons)
+					d.readButton(key, &v.Buttons[i])
+				}
+			}
+		case "poll_closed":
+			if o.once(d, fPollClosed) {
+				v.PollClosed = d.bool(key)
 			}
 		default:
 			d.p.skip()
@@ -1895,6 +1950,25 @@ func (d *Decoder) readRequest(o *members, req Request) {
 					v.More = d.bool(key)
 				}
 				continue
+			case "buttons":
+				if o.given(d, fButtons) {
+					for l := d.list(key); d.item(&l, 10); {
+						i := grow(&v.Buttons)
+						d.readButton(key, &v.Buttons[i])
+					}
+				}
+				continue
+			case "click":
+				if o.given(d, fClick) {
+					v.Click = string(d.string(key))
+				}
+				continue
+			case "poll":
+				if o.given(d, fPoll) {
+					v.Poll = new(chat.NewPoll)
+					d.readNewPoll(key, &*v.Poll)
+				}
+				continue
 			}
 			d.requestHeader(o, &v.Header)
 		}
@@ -2419,6 +2493,15 @@ func (d *Decoder) readRequest(o *members, req Request) {
 					v.More = d.bool(key)
 				}
 				continue
+			case "buttons":
+				if o.given(d, fButtons) {
+					v.Buttons = []chat.Button{}
+					for l := d.list(key); d.item(&l, 10); {
+						i := grow(&v.Buttons)
+						d.readButton(key, &v.Buttons[i])
+					}
+				}
+				continue
 			}
 			d.requestHeader(o, &v.Header)
 		}
@@ -2716,6 +2799,17 @@ func (d *Decoder) readRequest(o *members, req Request) {
 						i := grow(&v.Of)
 						d.readKeysOf(key, &v.Of[i])
 					}
+				}
+				continue
+			}
+			d.requestHeader(o, &v.Header)
+		}
+	case *ClosePollRequest:
+		for o.next(d) {
+			switch key := o.key; key {
+			case "target":
+				if o.given(d, fTarget) {
+					v.Target = chat.Seq(d.uint(key))
 				}
 				continue
 			}

@@ -85,6 +85,7 @@ const (
 	DropPreview
 	Key
 	Keys
+	ClosePoll
 	Welcome
 	Ack
 	Error
@@ -142,6 +143,7 @@ var typeNames = []string{
 	DropPreview:      "drop_preview",
 	Key:              "key",
 	Keys:             "keys",
+	ClosePoll:        "close_poll",
 	Welcome:          "welcome",
 	Ack:              "ack",
 	Error:            "error",
@@ -237,6 +239,8 @@ func parseType(name string) Type {
 		return Key
 	case "keys":
 		return Keys
+	case "close_poll":
+		return ClosePoll
 	case "welcome":
 		return Welcome
 	case "ack":
@@ -351,6 +355,8 @@ func newRequest(t Type) Request {
 		return new(KeyRequest)
 	case Keys:
 		return new(KeysRequest)
+	case ClosePoll:
+		return new(ClosePollRequest)
 	}
 	return nil
 }
@@ -418,17 +424,20 @@ type SendRequest struct {
 	Header
 	After       chat.ClientID // The ID of an earlier message that must be stored before this one.
 	To          chat.UserID   // The recipient of a direct message. Use it instead of conv.
-	Text        string        // The message body. Optional if attachments or forward is set.
+	Text        string        // The message body. Optional if attachments, forward or more is set.
 	ContentType string
 	Target      chat.Seq // The sequence number of the message to reply to.
 	ThreadOnly  bool     // Makes the reply appear only in its thread. Requires target.
 	Mentions    []chat.UserID
 	Everyone    chat.Everyone // Mentions all members (all) or the members who are connected (here).
 	Attachments []chat.Attachment
-	Forward     Source    // The message to forward. Use it instead of text.
-	Preview     string    // A URL in the text for which the server adds a link preview.
-	Data        chat.Data // Custom data: a JSON object of at most 4096 bytes. Requires the feature data.
-	More        bool      // Set to true to stream the message. An edit without more finishes it. Requires the feature streaming.
+	Forward     Source        // The message to forward. Use it instead of text.
+	Preview     string        // A URL in the text for which the server adds a link preview.
+	Data        chat.Data     // Custom data: a JSON object of at most 4096 bytes. Requires the feature data.
+	More        bool          // Set to true to stream the message. An edit without more finishes it. Requires the feature streaming.
+	Buttons     []chat.Button // The choices that the message offers. Requires the feature buttons.
+	Click       string        // The value of a button of the message target. The text must be its label. Requires the feature buttons.
+	Poll        *chat.NewPoll // Makes the message a poll. Requires the feature polls.
 }
 
 // Type implements [Request].
@@ -639,6 +648,7 @@ type EditRequest struct {
 	ContentType string        // The new media type. If omitted, it does not change. Requires the feature edit_content_type.
 	Data        chat.Data     // The new custom data. If omitted, it does not change. Requires the feature data.
 	More        bool          // Set to true to keep a streamed message unfinished. Requires the feature streaming.
+	Buttons     []chat.Button // The new buttons. An empty list removes them. If omitted, they do not change. Requires the feature buttons.
 }
 
 // Type implements [Request].
@@ -808,6 +818,15 @@ type KeysRequest struct {
 
 // Type implements [Request].
 func (*KeysRequest) Type() Type { return Keys }
+
+// ClosePollRequest closes one of the user's own polls for good. The server responds with ack.
+type ClosePollRequest struct {
+	Header
+	Target chat.Seq // The sequence number of the message.
+}
+
+// Type implements [Request].
+func (*ClosePollRequest) Type() Type { return ClosePoll }
 
 // Source identifies a message to forward.
 type Source struct {
@@ -1046,8 +1065,10 @@ const (
 	fBodyHash
 	fBox
 	fBoxes
+	fButtons
 	fChanges
 	fChannelArchived
+	fClick
 	fClose
 	fCluster
 	fCode
@@ -1097,6 +1118,7 @@ const (
 	fID
 	fInvite
 	fKind
+	fLabel
 	fLanguages
 	fLast
 	fLeaf
@@ -1119,6 +1141,7 @@ const (
 	fMinSeq
 	fMore
 	fMsgNo
+	fMultiple
 	fMutedUntil
 	fName
 	fNode
@@ -1129,6 +1152,7 @@ const (
 	fOnly
 	fOpen
 	fOperators
+	fOptions
 	fOriginalTime
 	fOthers
 	fOwn
@@ -1142,6 +1166,8 @@ const (
 	fPinMessages
 	fPinned
 	fPolicy
+	fPoll
+	fPollClosed
 	fPost
 	fPrefix
 	fPreview
@@ -1184,6 +1210,7 @@ const (
 	fState
 	fStatus
 	fStreamed
+	fStyle
 	fSubscriptions
 	fTTLMS
 	fTarget
@@ -1208,6 +1235,7 @@ const (
 	fUser
 	fUsers
 	fUses
+	fValue
 	fVersion
 	fView
 	fWas

@@ -162,7 +162,7 @@ func (v *AppendView) structure() []byte {
 	if v.originalMS != 0 {
 		b = strconv.AppendInt(append(b, `,"original_time":`...), v.originalMS, 10)
 	}
-	b = appendData(appendFlag(appendFlag(b, "more", v.More), "rewritten", v.Rewritten), v.Data)
+	b = v.Controls.appendFields(appendData(appendFlag(appendFlag(b, "more", v.More), "rewritten", v.Rewritten), v.Data))
 	if len(b) == 0 {
 		return nil
 	}
@@ -263,6 +263,9 @@ func checkMessage(v *AppendView) fsm.Result {
 	if res := checkData(v.Data); res.Refused() {
 		return res
 	}
+	if res := checkControls(v); res.Refused() {
+		return res
+	}
 	return checkAttachments(v)
 }
 
@@ -276,7 +279,7 @@ func checkAttachments(v *AppendView) fsm.Result {
 			return fsm.Refuse(code, msg)
 		}
 	}
-	if (len(v.Attachments) > 0 || v.Data != "") && len(v.structure()) > chat.StructureBytesMax-threadBytes {
+	if (len(v.Attachments) > 0 || v.Data != "" || len(v.Controls.Buttons) > 0) && len(v.structure()) > chat.StructureBytesMax-threadBytes {
 		return fsm.Refuse(chat.TooLarge, "the message's attachment details, mentions and data exceed 16 KB: shorten the file names and descriptions, or send fewer")
 	}
 	return fsm.Result{}

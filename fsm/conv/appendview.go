@@ -26,7 +26,8 @@ type AppendView struct {
 	More      bool
 	Rewritten bool
 
-	Groups GroupMentions
+	Groups   GroupMentions
+	Controls Controls
 
 	thread     chat.Seq // for a reply to a reply, the thread's first message; set while the command is applied
 	originalMS int64    // see [chat.Structure.OriginalTimeMS]; set by an import
@@ -100,26 +101,38 @@ func readMessage(tag fsm.Tag, body []byte) (v AppendView, err error) {
 			if v.Groups, err = fsm.ReadFrom[GroupMentions](f.Message()); err != nil || repeated || v.Groups.Empty() {
 				f.Refuse()
 			}
+		case 21:
+			repeated := !v.Controls.empty()
+			if v.Controls, err = fsm.ReadFrom[Controls](f.Message()); err != nil || repeated || v.Controls.empty() {
+				f.Refuse()
+			}
 		default:
 			f.Refuse()
 		}
 	}
 	want := fsm.TagAppend
-	switch {
-	case f.Num < 9: // fields are in ascending order, and those from 9 on require feature level 2
-	case !v.Groups.Empty():
-		want = fsm.TagAppend.At(fsm.Level7)
-	case v.ofLevel4():
-		want = fsm.TagAppend.At(fsm.Level4)
-	case v.ofLevel3():
-		want = fsm.TagAppend.At(fsm.Level3)
-	default:
-		want = fsm.TagAppend.At(fsm.Level2)
+	if f.Num >= 9 { // fields are in ascending order, and those from 9 on require feature level 2
+		want = want.At(v.level())
 	}
 	if tag != want {
 		f.Refuse()
 	}
 	return v, f.Err()
+}
+
+// level returns the feature level of a message that requires at least level 2.
+func (v *AppendView) level() fsm.Level {
+	switch {
+	case !v.Controls.empty():
+		return fsm.Level8
+	case !v.Groups.Empty():
+		return fsm.Level7
+	case v.ofLevel4():
+		return fsm.Level4
+	case v.ofLevel3():
+		return fsm.Level3
+	}
+	return fsm.Level2
 }
 
 // readOnce decodes a non-repeated field that holds a nested message. The parameter `before` is the value from an earlier
@@ -160,7 +173,7 @@ func (v *AppendView) Command() Append {
 	return Append{
 		Target: v.Target, Mentions: mentions, Attachments: v.Attachments,
 		Forward: v.Forward, Preview: v.Preview, SourceGone: v.SourceGone, ThreadOnly: v.ThreadOnly, Everyone: v.Everyone,
-		Data: v.Data, More: v.More, Rewritten: v.Rewritten, Groups: v.Groups,
+		Data: v.Data, More: v.More, Rewritten: v.Rewritten, Groups: v.Groups, Controls: v.Controls,
 		Conv: chat.ConvID(v.Conv), Sender: chat.UserID(v.Sender), Device: chat.DeviceID(v.Device),
 		ClientID: v.ClientID, After: v.After,
 		ContentType: string(v.ContentType), Text: string(v.Text), Direct: chat.UserID(v.Direct),

@@ -10,7 +10,7 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Once an edit has replaced the mentions, link preview, content type or custom data of a message, every later edit repeats the new value.
+// Once an edit has replaced the mentions, link preview, content type, custom data or buttons of a message, every later edit repeats the new value.
 // Readers therefore need only the message and its latest edit.
 
 // Edit is an edit with the fields of feature level 4. Like [Act] and [Revise], it finishes a streamed message unless More is set.
@@ -24,10 +24,18 @@ type Edit struct {
 	Rewritten    bool      // the before-send webhook replaced the author's text
 
 	Groups GroupMentions // requires SetsMentions and feature level 7
+
+	SetsButtons bool // replace the message's buttons with Buttons; requires feature level 8
+	Buttons     []chat.Button
 }
 
 // Tag implements [fsm.Command].
-func (c Edit) Tag() fsm.Tag { return c.Groups.tag(fsm.TagEditLevel4) }
+func (c Edit) Tag() fsm.Tag {
+	if c.SetsButtons {
+		return fsm.TagEditLevel4.At(fsm.Level8)
+	}
+	return c.Groups.tag(fsm.TagEditLevel4)
+}
 
 // AppendBody implements [fsm.Command].
 func (c Edit) AppendBody(b []byte) []byte { return fsm.Write(b, c) }
@@ -42,8 +50,10 @@ func (c *Edit) Walk(f *fsm.Codec) {
 	fsm.Bool(f, 12, &c.More)
 	fsm.Bool(f, 13, &c.Rewritten)
 	fsm.One(f, 14, &c.Groups)
+	fsm.Bool(f, 15, &c.SetsButtons)
+	walkButtons(f, 16, &c.Buttons)
 	invalid := func(u chat.UserID) bool { return !chat.ValidUserID(string(u)) }
-	if c.Type != chat.Edit || len(c.Mentions) > 0 && !c.SetsMentions || slices.ContainsFunc(c.Mentions, invalid) {
+	if c.Type != chat.Edit || len(c.Mentions) > 0 && !c.SetsMentions || len(c.Buttons) > 0 && !c.SetsButtons || slices.ContainsFunc(c.Mentions, invalid) {
 		f.Refuse()
 	}
 }
@@ -53,6 +63,9 @@ func (m *Machine) applyEdit(c *Edit) (fsm.Result, error) {
 	r := revision{contentType: c.ContentType, data: c.Data, more: c.More, rewritten: c.Rewritten}
 	if c.SetsMentions {
 		r.mentions, r.groups = append([]chat.UserID{}, c.Mentions...), c.Groups
+	}
+	if c.SetsButtons {
+		r.buttons = append([]chat.Button{}, c.Buttons...)
 	}
 	return m.actWith(&c.Act, r)
 }
@@ -67,19 +80,24 @@ type revision struct {
 	preview     *chat.LinkPreview // nil keeps the link preview that the message was sent with
 	contentType string
 	data        chat.Data
-	asSent      bool // see [chat.Structure] for these flags
+	buttons     []chat.Button // nil keeps the current buttons
+	asSent      bool          // see [chat.Structure] for these flags
 	more        bool
 	streamed    bool
 	rewritten   bool
+	pollClosed  bool
 }
 
 // check validates the fields that an [Edit] adds to an [Act].
 func (r *revision) check(conv chat.ConvID) fsm.Result {
 	switch {
-	case chat.IsPrivate(conv) && (r.contentType != "" || r.data != "" || r.rewritten):
+	case chat.IsPrivate(conv) && (r.contentType != "" || r.data != "" || r.rewritten || r.buttons != nil):
 		return notSealed
 	case !validContentType([]byte(r.contentType)):
 		return badContentType
+	}
+	if code, msg := chat.CheckButtons(r.buttons); code != chat.OK {
+		return fsm.Refuse(code, msg)
 	}
 	return checkData(r.data)
 }
@@ -91,7 +109,8 @@ func (r *revision) repeats(e *rows.View, was *chat.Structure) bool {
 	}
 	// The first attempt may have been applied below feature level 3, where the mentions of an edit are not stored.
 	sameMentions := r.mentions == nil || len(e.Title) == 0 || slices.Equal(was.Mentions, r.mentions)
-	return sameMentions && r.more == was.More && (r.data == "" || r.data == was.Data) && (r.contentType == "" || r.contentType == string(e.ContentType))
+	return sameMentions && r.more == was.More && (r.data == "" || r.data == was.Data) && (r.contentType == "" || r.contentType == string(e.ContentType)) &&
+		(r.buttons == nil || slices.Equal(r.buttons, was.Buttons))
 }
 
 // metadata returns the JSON metadata of the edit. mentions is a JSON object with the edit's mentions, or is empty. The output must
@@ -99,12 +118,12 @@ func (r *revision) repeats(e *rows.View, was *chat.Structure) bool {
 func (r *revision) metadata(mentions []byte) []byte {
 	fields := appendFlag(wire.AppendPreview(nil, r.preview), "as_sent", r.asSent)
 	fields = appendFlag(appendFlag(appendFlag(fields, "more", r.more), "streamed", r.streamed), "rewritten", r.rewritten)
-	return withFields(mentions, appendData(fields, r.data))
+	return withFields(mentions, appendFlag(wire.AppendButtons(appendData(fields, r.data), r.buttons), "poll_closed", r.pollClosed))
 }
 
 // edit replaces the text of a message.
 func (a *action) edit(msg *target, text string, r revision) (fsm.Result, error) {
-	now, err := a.version(msg)
+	now, err := a.m.versionOf(a.h, msg)
 	switch {
 	case err != nil:
 		return fsm.Result{}, err
@@ -112,6 +131,8 @@ func (a *action) edit(msg *target, text string, r revision) (fsm.Result, error) 
 		return a.refuse(chat.Forbidden, "only the author of a message can edit it")
 	case now.forwarded:
 		return a.refuse(chat.Forbidden, "a forwarded message cannot be edited")
+	case msg.poll != nil:
+		return a.refuse(chat.Forbidden, "a poll cannot be edited, because people have voted on its text; delete it and send a new one")
 	case a.m.tx.Level < fsm.Level3 && len(msg.Edits) == rows.Level2EditsMax:
 		return a.refuse(chat.Invalid, "this message has reached the limit of 64 edits")
 	case r.more && !now.more: // otherwise a delayed update could overwrite the final text
@@ -122,6 +143,9 @@ func (a *action) edit(msg *target, text string, r revision) (fsm.Result, error) 
 	}
 	r.preview, r.streamed = now.previewAfter(text), now.more
 	r.contentType, r.data = cmp.Or(r.contentType, now.contentType), cmp.Or(r.data, now.data)
+	if r.buttons == nil {
+		r.buttons = now.editedButtons
+	}
 	return a.rewrite(msg, text, &r)
 }
 

@@ -107,6 +107,7 @@ var rules = fsm.MustRules(
 	fsm.RuleOfPointer((*Machine).react),
 	fsm.RuleOfPointer((*Machine).revise),
 	fsm.RuleOfPointer((*Machine).setPreview),
+	fsm.RuleOfPointer((*Machine).closePoll),
 	fsm.RuleOfPointer((*Machine).alter),
 	fsm.RuleOfPointer((*Machine).setPicture),
 	fsm.RuleOfPointer((*Machine).pin),

@@ -129,7 +129,7 @@ func (m *Machine) replacePreview(c *ReplacePreview) (fsm.Result, error) {
 // writePreview appends the edit that changes the preview, unless the change is obsolete. requestedBy is the edit that requested
 // the preview, or 0.
 func (a *action) writePreview(msg *target, p *chat.LinkPreview, requestedBy chat.Seq) (fsm.Result, error) {
-	now, err := a.version(msg)
+	now, err := a.m.versionOf(a.h, msg)
 	if err != nil {
 		return fsm.Result{}, err
 	}
@@ -143,6 +143,7 @@ func (a *action) writePreview(msg *target, p *chat.LinkPreview, requestedBy chat
 	return a.rewrite(msg, now.text, &revision{
 		preview: p, asSent: !now.edited,
 		contentType: now.contentType, data: now.data, more: now.more, streamed: now.streamed, rewritten: now.rewritten,
+		buttons: now.editedButtons, pollClosed: now.pollClosed,
 	})
 }
 
@@ -159,24 +160,31 @@ type version struct {
 	more        bool
 	streamed    bool
 	rewritten   bool
+
+	buttons       []chat.Button
+	editedButtons []chat.Button // nil unless an edit has set them
+	pollClosed    bool
 }
 
-func (a *action) version(msg *target) (version, error) {
-	if a.m.tx.Level < fsm.Level3 {
+func (m *Machine) versionOf(h *hot, msg *target) (version, error) {
+	if m.tx.Level < fsm.Level3 {
 		return version{}, nil
 	}
-	e, err := rows.ReadEntry(a.m.tx.W, &a.h.Prefix, msg.seq)
+	e, err := rows.ReadEntry(m.tx.W, &h.Prefix, msg.seq)
 	s := rows.StructureOf(&e.View)
-	v := version{text: string(e.Text), forwarded: s.Forward != nil, preview: s.Preview, more: s.More, rewritten: s.Rewritten}
+	v := version{text: string(e.Text), forwarded: s.Forward != nil, preview: s.Preview, more: s.More, rewritten: s.Rewritten, buttons: s.Buttons}
 	if err != nil || len(msg.Edits) == 0 {
 		return v, err
 	}
-	e, err = rows.ReadEntry(a.m.tx.W, &a.h.Prefix, slices.Max(msg.Edits))
+	e, err = rows.ReadEntry(m.tx.W, &h.Prefix, slices.Max(msg.Edits))
 	s = rows.StructureOf(&e.View)
 	v.text, v.edited = string(e.Text), !s.AsSent
 	v.contentType, v.data, v.more, v.streamed, v.rewritten = string(e.ContentType), s.Data, s.More, s.Streamed, s.Rewritten
 	if s.Preview != nil {
 		v.preview, v.replaced = s.Preview, true
+	}
+	if v.pollClosed = s.PollClosed; s.Buttons != nil {
+		v.buttons, v.editedButtons = s.Buttons, s.Buttons
 	}
 	return v, err
 }

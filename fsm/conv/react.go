@@ -95,9 +95,18 @@ func (a *action) react(msg *target, written string, how revision) (fsm.Result, e
 	if how.adds {
 		replaced = ""
 	}
-	switch {
-	case how.removes != "" && at < 0, how.adds && at >= 0 && a.m.kind != rows.ByImporter: // an import for level 4 may return to an earlier reaction
+	if how.removes != "" && at < 0 || how.adds && at >= 0 && a.m.kind != rows.ByImporter { // an import for level 4 may return to an earlier reaction
 		return a.keep(reactionUnchanged)
+	}
+	if msg.poll != nil {
+		var res fsm.Result
+		if replaced, res, err = r.vote(text, replaced); err != nil {
+			return res, err
+		} else if res.Refused() {
+			return a.keep(res)
+		}
+	}
+	switch {
 	case how.removes != "":
 		return r.change(text, "")
 	case text == "" && len(all) == 0:
@@ -129,6 +138,10 @@ func (r *reacting) change(removed, written string) (fsm.Result, error) {
 	added, kindsMax := chat.CountedReaction(r.h.ID, written), chat.ReactionKindsMax
 	if r.m.tx.Level < fsm.Level5 {
 		kindsMax = rows.Level4ReactionKindsMax
+	}
+	isNew := added != "" && !slices.ContainsFunc(r.msg.Reactions, func(one chat.Reaction) bool { return one.Text == added })
+	if poll := r.msg.poll; poll != nil && isNew && !poll.IsVote(added) { // other emoji must leave room for the votes
+		kindsMax -= poll.Count
 	}
 	r.msg.Reactions = chat.ReplaceReaction(r.msg.Reactions, removed, added)
 	r.own.Apply(r.h.Seq+1, removed, added)

@@ -39,7 +39,7 @@ func (h *hot) checkSealed(v *AppendView) fsm.Result {
 		return fsm.Result{}
 	}
 	telling := slices.ContainsFunc(v.Attachments, func(a chat.Attachment) bool { return !a.IsSealed() })
-	if telling || len(v.ContentType) > 0 || v.Forward != nil || v.Preview != nil || v.Data != "" || v.Rewritten {
+	if telling || len(v.ContentType) > 0 || v.Forward != nil || v.Preview != nil || v.Data != "" || v.Rewritten || !v.Controls.empty() {
 		return notSealed
 	}
 	return h.checkUnder(chat.SealedUnder(v.Text))

@@ -23,6 +23,13 @@ func (m *Machine) reply(h *hot, sender chat.UserID, v *AppendView) (res fsm.Resu
 	if to == nil {
 		return m.refuse(h, v.Sender, &v.ClientID, noMessage)
 	}
+	if v.Controls.Click != "" {
+		if res, err = m.checkClick(h, to, v); err != nil {
+			return res, err
+		} else if res.Refused() {
+			return m.refuse(h, v.Sender, &v.ClientID, res)
+		}
+	}
 	thread, err := rows.ThreadOf(m.tx.W, &h.Prefix, to.seq, to.answers)
 	root := to.Note
 	if err == nil && thread != to.seq {

@@ -101,6 +101,19 @@ var entry = existing("chat.Entry", "is one record in the log of a conversation, 
 
 const entryTypes = "created, message, member_added, member_removed, role_changed, edit, redact, react, key, erased"
 
+var button = existing("chat.Button", "is a choice that a message offers.",
+	always("label", text.max(chat.ButtonLabelRunesMax), "The text on the button."),
+	always("value", text.max(chat.ButtonValueBytesMax), "Identifies the button to the message's author. Every reader can see it."),
+	optional("style", text, "primary or danger. Omit it for an ordinary button."),
+)
+
+var buttons = list(nested(button), chat.ButtonsMax)
+
+var newPoll = existing("chat.NewPoll", "describes a poll to send. The message's text is the question.",
+	always("options", list(text, chat.PollOptionsMax), "Two to ten different answers."),
+	optional("multiple", boolean, "True if a user can vote for several options."),
+)
+
 var note = existing("chat.Note", "summarizes the edits, replies and reactions of a message.",
 	always("seq", seqOf),
 	optional("erased", boolean, "True if the message has been deleted."),
@@ -119,6 +132,8 @@ var note = existing("chat.Note", "summarizes the edits, replies and reactions of
 	optional("data_json", str("chat.Data"), "The current custom data as a JSON string, if an edit has changed it.").as("Data"),
 	optional("more", boolean, "True if the latest edit left a streamed message unfinished."),
 	optional("streamed", boolean, "True if the latest edit continued or finished a streamed message. Do not label the message as edited."),
+	optional("buttons", buttons.keepEmpty(), "The current buttons, if an edit has changed them."),
+	optional("poll_closed", boolean, "True if the message is a poll that has been closed."),
 )
 
 // settings has a row for each of [chat.SettingFields], which are in the order of the fields of [chat.Settings].

@@ -30,4 +30,4 @@ var keyLog = declared("KeyLog", "contains the entries of a log that created a ke
 
 // ignoredElsewhere are fields whose form is not checked in other requests. Released nodes ignore them there, so programs
 // may have used these names for their own ends.
-var ignoredElsewhere = []string{"boxes", "close", "data", "filter", "list", "more", "of", "sealed", "seen"}
+var ignoredElsewhere = []string{"boxes", "buttons", "click", "close", "data", "filter", "list", "more", "of", "poll", "sealed", "seen"}

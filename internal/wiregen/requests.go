@@ -57,7 +57,7 @@ var requests = []*object{
 		anyConv, id,
 		optional("after", uuid, "The ID of an earlier message that must be stored before this one."),
 		optional("to", userID, "The recipient of a direct message. Use it instead of conv."),
-		always("text", message, "The message body. Optional if attachments or forward is set.").when("true"),
+		always("text", message, "The message body. Optional if attachments, forward or more is set.").when("true"),
 		optional("content_type", contentType),
 		optional("target", seqOf, "The sequence number of the message to reply to."),
 		optional("only", only, "Makes the reply appear only in its thread. Requires target.").as("ThreadOnly"),
@@ -68,6 +68,9 @@ var requests = []*object{
 		optional("preview", previewURL, "A URL in the text for which the server adds a link preview."),
 		optional("data", customData, "Custom data: a JSON object of at most 4096 bytes. Requires the feature data."),
 		optional("more", boolean, "Set to true to stream the message. An edit without more finishes it. Requires the feature streaming."),
+		optional("buttons", buttons, "The choices that the message offers. Requires the feature buttons."),
+		optional("click", text, "The value of a button of the message target. The text must be its label. Requires the feature buttons."),
+		optional("poll", pointer(nested(newPoll)), "Makes the message a poll. Requires the feature polls."),
 	),
 	request("members", "adds members, removes members or changes their roles. The server responds with ack.",
 		conv, id,
@@ -156,6 +159,7 @@ var requests = []*object{
 		optional("content_type", contentType, "The new media type. If omitted, it does not change. Requires the feature edit_content_type."),
 		optional("data", customData, "The new custom data. If omitted, it does not change. Requires the feature data."),
 		optional("more", boolean, "Set to true to keep a streamed message unfinished. Requires the feature streaming."),
+		optional("buttons", buttons.keepEmpty(), "The new buttons. An empty list removes them. If omitted, they do not change. Requires the feature buttons."),
 	),
 	request("erase", "deletes a message. The server responds with ack.",
 		conv, id, target, optional("text", text, "In an end-to-end encrypted conversation: an encrypted empty message that proves who deleted the target."),
@@ -212,6 +216,7 @@ var requests = []*object{
 	),
 	request("keys", "reads the key logs of users and of end-to-end encrypted conversations. The server responds with keys.",
 		always("of", list(nested(keysOf), limit("KeyLogsMax")).with("minItems", 1))),
+	request("close_poll", "closes one of the user's own polls for good. The server responds with ack.", conv, id, target),
 }
 
 // alterRows ties each setting to its flag, so that a change to zero differs from no change.

@@ -27,6 +27,7 @@ var frames = [wire.Welcome]Rule{
 	wire.Erase:       {send, Writes},
 	wire.React:       {send, Writes},
 	wire.DropPreview: {send, Writes},
+	wire.ClosePoll:   {send, Writes},
 	wire.Key:         {send, Writes},
 	wire.Draft:       {send, Allowed},
 	wire.Preview:     {send, Allowed}, // the server fetches the page without credentials

@@ -35,6 +35,9 @@ type Candidate struct {
 	Data        chat.Data         `json:"data,omitempty"`
 	More        bool              `json:"more,omitempty"`
 	Forward     *chat.Origin      `json:"forward,omitempty"`
+	Buttons     []chat.Button     `json:"buttons,omitempty"`
+	Click       string            `json:"click,omitempty"`
+	Poll        bool              `json:"poll,omitempty"`     // Text ends with the options of a poll
 	Username    string            `json:"username,omitempty"` // the username in a request to an incoming webhook
 
 	// These requests have the type "send", because released endpoints may ignore or fail on a type that they do not know.
@@ -108,6 +111,7 @@ func (m *Outgoing) candidate() *Candidate {
 	}
 	if !c.Encrypted {
 		c.Text, c.ContentType, c.Attachments, c.Data = a.Text, a.ContentType, slices.Clone(a.Attachments), a.Data
+		c.Buttons, c.Click, c.Poll = a.Controls.Buttons, a.Controls.Click, a.Controls.Poll.Count > 0
 	}
 	return c
 }

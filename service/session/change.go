@@ -205,6 +205,8 @@ func command(req wire.Request, user chat.UserID, device chat.DeviceID, successor
 		return reactCommand(act(chat.React, req.Target, req.Text), req.Action)
 	case *wire.DropPreviewRequest:
 		return conv.SetPreview{Conv: c, Sender: user, Device: device, ClientID: id, Target: req.Target}
+	case *wire.ClosePollRequest:
+		return conv.ClosePoll{Conv: c, Sender: user, Device: device, ClientID: id, Target: req.Target}
 	case *wire.PinRequest:
 		return conv.Pin{Conv: c, Actor: user, Device: device, ClientID: id, Target: req.Target}
 	case *wire.UnpinRequest:

@@ -76,6 +76,8 @@ var capabilities = withPermissions([]capability{
 	{"sso_linking", fsm.Level8, nil},
 	{"nested_filters", fsm.Level8, nil},
 	{"bots", fsm.Level8, nil},
+	{"buttons", fsm.Level8, nil},
+	{"polls", fsm.Level8, nil},
 })
 
 // withPermissions appends the features that only [chat.PermissionFields] declares.

@@ -28,6 +28,9 @@ func CheckLevel(level fsm.Level, req wire.Request) error {
 	if invite, ok := req.(*wire.InviteRequest); ok && invite.Guest {
 		return level.Require(fsm.Level6, "invite", "inviting guests")
 	}
+	if level < fsm.Level8 && usesControls(req) {
+		return level.Require(fsm.Level8, req.Type().String(), "using buttons and polls")
+	}
 	if level >= fsm.Level5 {
 		return nil
 	}
@@ -74,6 +77,16 @@ func CheckLevel(level fsm.Level, req wire.Request) error {
 		}
 	}
 	return nil
+}
+
+func usesControls(req wire.Request) bool {
+	switch req := req.(type) {
+	case *wire.SendRequest:
+		return req.HasControls()
+	case *wire.EditRequest:
+		return req.Buttons != nil
+	}
+	return req.Type() == wire.ClosePoll
 }
 
 // CheckPeer rejects a direct conversation of a user with themselves (saved messages) below feature level 3.

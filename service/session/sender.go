@@ -139,6 +139,9 @@ func NewOutgoing(req wire.Request, who *auth.Principal, device chat.DeviceID, sp
 	return m
 }
 
+// streamPlaceholder is the text of a streamed message that starts empty, so that every client and notification has something to show.
+const streamPlaceholder = "…"
+
 // fill initializes an Outgoing that is new or has been cleared.
 func (m *Outgoing) fill(req wire.Request, who *auth.Principal, device chat.DeviceID, span *trace.Span, done func(fsm.Result, error)) {
 	switch req := req.(type) {
@@ -146,12 +149,20 @@ func (m *Outgoing) fill(req wire.Request, who *auth.Principal, device chat.Devic
 		m.cmd = conv.Append{
 			Conv: destination(req, who.User), After: req.After, Direct: req.To, ContentType: req.ContentType, Text: req.Text,
 			Target: req.Target, Mentions: req.Mentions, Attachments: req.Attachments, ThreadOnly: req.ThreadOnly, Everyone: req.Everyone,
-			Data: req.Data, More: req.More,
+			Data: req.Data, More: req.More, Controls: conv.Controls{Buttons: req.Buttons, Click: req.Click},
+		}
+		switch {
+		case req.Poll != nil:
+			m.cmd.Text, m.cmd.Controls.Poll = req.Poll.Text(req.Text), chat.PollRules{Count: len(req.Poll.Options), Multiple: req.Poll.Multiple}
+		case req.Click != "":
+			m.cmd.ThreadOnly = true
+		case req.More && req.Text == "" && len(req.Attachments) == 0:
+			m.cmd.Text = streamPlaceholder
 		}
 		m.forwards, m.source, m.link = req.Forwards(), req.Forward, req.Preview
 	case *wire.EditRequest:
 		m.cmd = conv.Append{Conv: req.Conv, Text: req.Text, Target: req.Target, Mentions: req.Mentions, ContentType: req.ContentType, Data: req.Data, More: req.More}
-		m.edit, m.link = true, req.Preview
+		m.edit, m.link, m.cmd.Controls.Buttons = true, req.Preview, req.Buttons
 	case *wire.ReactRequest:
 		m.cmd = conv.Append{Conv: req.Conv, Text: req.Text, Target: req.Target}
 		m.edit, m.reaction, m.action = true, true, req.Action
@@ -244,10 +255,10 @@ func (m *Outgoing) editCommand(level fsm.Level) fsm.Command {
 		edit.Type = chat.React
 		return reactCommand(edit, m.action)
 	}
-	if a.ContentType != "" || a.Data != "" || a.More || a.Rewritten || !a.Groups.Empty() {
+	if a.ContentType != "" || a.Data != "" || a.More || a.Rewritten || !a.Groups.Empty() || a.Controls.Buttons != nil {
 		return conv.Edit{
 			Act: edit, SetsMentions: a.Mentions != nil, Mentions: a.Mentions, ContentType: a.ContentType, Data: a.Data, More: a.More, Rewritten: a.Rewritten,
-			Groups: a.Groups,
+			Groups: a.Groups, SetsButtons: a.Controls.Buttons != nil, Buttons: a.Controls.Buttons,
 		}
 	}
 	if a.Mentions == nil || level < fsm.LevelOf(fsm.TagRevise) {

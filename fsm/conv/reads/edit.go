@@ -10,10 +10,10 @@ import (
 // fitEdit subtracts the size of a message's latest edit from `room`, the number of bytes left in the response, and returns the
 // difference. If the edit does not fit, its content is omitted, and the client fetches the edit by its sequence number.
 func fitEdit(n *chat.Note, room int) int {
-	if size := len(n.Text) + len(n.ContentType) + len(n.Data); size <= room {
+	if size := len(n.Text) + len(n.ContentType) + len(n.Data) + chat.ButtonsSize(n.Buttons); size <= room {
 		return room - size
 	}
-	n.Text, n.ContentType, n.Data = "", "", ""
+	n.Text, n.ContentType, n.Data, n.Buttons = "", "", "", nil
 	return room
 }
 
@@ -32,5 +32,28 @@ func walkEditDetails(c *flat.Codec, notes []chat.Note) {
 		c.Flags(&n.More, &n.Streamed)
 		flat.Str8(c, &n.ContentType)
 		flat.Str(c, (*string)(&n.Data), chat.DataBytesMax)
+	}
+}
+
+func usesLevel8(n chat.Note) bool { return n.Buttons != nil || n.PollClosed }
+
+// walkControls encodes or decodes the last optional trailer of a page, which requires feature level 8.
+func walkControls(c *flat.Codec, notes []chat.Note) {
+	if !c.More(slices.ContainsFunc(notes, usesLevel8)) {
+		return
+	}
+	for i := range notes {
+		n, hasButtons := &notes[i], notes[i].Buttons != nil
+		if c.Flags(&hasButtons, &n.PollClosed); !hasButtons {
+			continue
+		}
+		for j := range flat.List(c, &n.Buttons, chat.ButtonsMax) {
+			for _, field := range [...]*string{&n.Buttons[j].Label, &n.Buttons[j].Value, &n.Buttons[j].Style} {
+				flat.Str(c, field, chat.ButtonsBytesMax)
+			}
+		}
+		if n.Buttons == nil {
+			n.Buttons = []chat.Button{}
+		}
 	}
 }

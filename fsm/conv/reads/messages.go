@@ -212,6 +212,7 @@ func (m *Messages) walkNotes(c *flat.Codec) {
 	walkPreviews(c, m.Notes)
 	walkEditDetails(c, m.Notes)
 	walkOwnOthers(c, m.Notes)
+	walkControls(c, m.Notes)
 }
 
 // DecodeMessages decodes the output of [AppendMessages].

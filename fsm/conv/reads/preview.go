@@ -12,12 +12,13 @@ import (
 // of its edits, replies and reactions). An edit that changed only the preview is not shown to readers as an edit.
 func takeMetadata(n *chat.Note, edit *rows.Stored) {
 	s := rows.StructureOf(&edit.View)
-	n.Preview = s.Preview
+	n.Preview, n.PollClosed = s.Preview, s.PollClosed
 	if s.AsSent {
 		n.Text, n.Edit, n.EditedMS = "", 0, 0
 		return
 	}
 	n.ContentType, n.Data, n.More, n.Streamed = string(edit.ContentType), s.Data, s.More, s.Streamed
+	n.Buttons = s.Buttons
 }
 
 // fitPreview subtracts the size of a message's link preview from `room`, the number of bytes left in the response, and returns

@@ -23,9 +23,9 @@ func reactionBytes(list []chat.Reaction) int {
 	return max(size, 0)
 }
 
-func usesLevel5(n chat.Note) bool { return len(n.OwnOthers) > 0 }
+func usesLevel5(n chat.Note) bool { return len(n.OwnOthers) > 0 || usesLevel8(n) }
 
-// walkOwnOthers encodes or decodes the last optional trailer of a page. It requires feature level 5, so older nodes never receive it.
+// walkOwnOthers encodes or decodes an optional trailer of a page. It requires feature level 5, so older nodes never receive it.
 func walkOwnOthers(c *flat.Codec, notes []chat.Note) {
 	if c.More(slices.ContainsFunc(notes, usesLevel5)) {
 		for i := range notes {

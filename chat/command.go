@@ -1,0 +1,64 @@
+package chat
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// Command is something that a bot offers in its profile. Users run it with a message such as "@deploybot /deploy staging", which mentions
+// the bot.
+type Command struct {
+	Name  string `json:"name"`            // without the slash
+	Usage string `json:"usage,omitempty"` // describes the arguments, such as "[environment]"
+	About string `json:"about,omitempty"` // what the command does
+}
+
+// Limits on the commands of a bot.
+const (
+	CommandsMax         = 25
+	CommandTextRunesMax = 100 // of Usage and of About
+)
+
+var (
+	commandName = regexp.MustCompile(`^[a-z][a-z0-9_-]{0,31}$`)
+	commandCall = regexp.MustCompile(`(?s)^@(\S+) +/([a-z][a-z0-9_-]*)(\s.*)?$`)
+)
+
+// CheckCommands returns an error with the code [Invalid] unless a profile may list these commands.
+func CheckCommands(commands []Command) error {
+	invalid := func(format string, args ...any) error {
+		return Plain("commands", Invalid, fmt.Sprintf(format, args...), nil)
+	}
+	if len(commands) > CommandsMax {
+		return invalid("a bot can have at most %d commands", CommandsMax)
+	}
+	for i, c := range commands {
+		switch {
+		case !commandName.MatchString(c.Name):
+			return invalid("the command name %.64q must have 1 to 32 lowercase letters, digits, hyphens or underscores, and begin with a letter", c.Name)
+		case c.Usage != "" && !isLine(c.Usage, CommandTextRunesMax), c.About != "" && !isLine(c.About, CommandTextRunesMax):
+			return invalid("usage and about of the command %s must each be one line of at most %d characters", c.Name, CommandTextRunesMax)
+		case slices.ContainsFunc(commands[:i], func(other Command) bool { return other.Name == c.Name }):
+			return invalid("the command %s is listed twice", c.Name)
+		}
+	}
+	return nil
+}
+
+// CommandCall is a message that runs a [Command].
+type CommandCall struct {
+	Bot  UserID `json:"bot"`
+	Name string `json:"name"`
+	Text string `json:"text"` // what follows the name
+}
+
+// Command returns the command that the message e ran when it was sent, or nil. An edit or a forward runs nothing.
+func (e *Entry) Command() *CommandCall {
+	match := commandCall.FindStringSubmatch(e.Body.Text)
+	if e.Type != Message || match == nil || !slices.Contains(e.Structure().Mentions, UserID(match[1])) {
+		return nil
+	}
+	return &CommandCall{Bot: UserID(match[1]), Name: match[2], Text: strings.TrimSpace(match[3])}
+}
