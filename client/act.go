@@ -34,6 +34,8 @@ type Revision struct {
 
 	Data chat.Data // the new custom data; empty keeps the current data. See [Message.Data].
 	More bool      // keep a streamed message unfinished; see [Message.More]
+
+	Buttons []chat.Button // the new buttons; nil keeps the current ones, and an empty list removes them. See [Message.Buttons].
 }
 
 // EditMessage is like [Client.Edit], but can also replace the message's mentions, link preview, content type and custom data.
@@ -44,6 +46,11 @@ func (c *Client) EditMessage(ctx context.Context, conv chat.ConvID, message chat
 	}
 	if err := c.checkMetadata("edit", conv, r.Data, r.More); err != nil {
 		return chat.Ack{}, err
+	}
+	if r.Buttons != nil {
+		if err := c.requireControls("edit", conv, "buttons"); err != nil {
+			return chat.Ack{}, err
+		}
 	}
 	if r.ContentType != "" {
 		if err := c.requireLevel4("edit", "edit_content_type", "changing the content type of a message"); err != nil {
@@ -56,6 +63,7 @@ func (c *Client) EditMessage(ctx context.Context, conv chat.ConvID, message chat
 	return c.actOn(ctx, conv, t, func(text string) wire.Request {
 		return &wire.EditRequest{
 			Header: in(conv), Target: message, Text: text, Mentions: r.Mentions, Preview: r.Preview, ContentType: r.ContentType, Data: r.Data, More: r.More,
+			Buttons: r.Buttons,
 		}
 	})
 }

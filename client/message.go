@@ -47,6 +47,15 @@ type Message struct {
 	// requires the server feature "streaming".
 	More bool
 
+	// Buttons are up to 10 choices that the message offers. Click is the value of a button of the message Target; see [Client.Click]. Both
+	// require the server feature "buttons", and are not available in private conversations.
+	Buttons []chat.Button
+	Click   string
+
+	// Poll makes the message a poll, with Text as its question. It requires the server feature "polls", and is not available in private
+	// conversations.
+	Poll *chat.NewPoll
+
 	// ID is the idempotency key. Messages with the same ID are stored only once, even if different processes
 	// send them. If ID is zero, the client generates one. See [NewID].
 	ID    chat.ClientID
@@ -82,7 +91,7 @@ func (m *Message) check() error {
 	case len(m.Mentions) > chat.MentionsMax:
 		return fault(op, chat.TooLarge, "the message mentions too many users (limit: 50)", nil).
 			WithReason(chat.ReasonTooManyMentions).WithArgs(chat.Args{Limit: chat.MentionsMax})
-	case m.Text == "" && len(m.Attachments) == 0 && m.Forward == (wire.Source{}):
+	case m.Text == "" && len(m.Attachments) == 0 && m.Forward == (wire.Source{}) && (!m.More || chat.IsPrivate(m.Conv)):
 		return fault(op, chat.Invalid, "the message text is empty", nil)
 	case len(m.Text) > chat.TextBytesMax:
 		return messageTooLong(op, fmt.Sprintf("the message is too long (limit: %d bytes)", chat.TextBytesMax))
@@ -107,7 +116,7 @@ func (m *Message) check() error {
 
 // bytes returns the approximate total size of the variable-length fields of m.
 func (m *Message) bytes() int {
-	n := len(m.Text) + len(m.Preview) + len(m.Data)
+	n := len(m.Text) + len(m.Preview) + len(m.Data) + chat.ButtonsSize(m.Buttons)
 	for _, u := range m.Mentions {
 		n += len(u) + 3
 	}
@@ -170,6 +179,9 @@ func (c *Client) enqueue(ctx context.Context, m *Message, done func(chat.Ack, er
 		return 0, err
 	}
 	if err := c.checkMetadata("send", m.Conv, m.Data, m.More); err != nil {
+		return 0, err
+	}
+	if err := c.checkControls(m); err != nil {
 		return 0, err
 	}
 	if err := c.checkPrivate(m); err != nil {

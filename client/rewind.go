@@ -194,7 +194,7 @@ func (c *Client) isOver(ctx context.Context) bool {
 func namesEntries(req wire.Request) bool {
 	switch req.(type) {
 	case *wire.MarkRequest, *wire.MarkThreadRequest, *wire.FollowRequest, *wire.UnfollowRequest, *wire.EditRequest, *wire.EraseRequest,
-		*wire.ReactRequest, *wire.PinRequest, *wire.UnpinRequest, *wire.DropPreviewRequest:
+		*wire.ReactRequest, *wire.PinRequest, *wire.UnpinRequest, *wire.DropPreviewRequest, *wire.ClosePollRequest:
 		return true
 	}
 	return false

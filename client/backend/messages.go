@@ -37,6 +37,7 @@ func (c *Client) send(ctx context.Context, user chat.UserID, m *client.Message) 
 		Header: wire.Header{Conv: m.Conv, ID: m.ID}, To: m.To, After: m.After, Text: m.Text, ContentType: m.ContentType,
 		Target: m.Target, ThreadOnly: m.ThreadOnly, Mentions: m.Mentions, Everyone: m.Everyone,
 		Attachments: m.Attachments, Forward: m.Forward, Preview: m.Preview, Data: m.Data, More: m.More,
+		Buttons: m.Buttons, Click: m.Click, Poll: m.Poll,
 	})
 	return reply.Ack, err
 }
@@ -45,9 +46,14 @@ func (c *Client) send(ctx context.Context, user chat.UserID, m *client.Message) 
 func (c *Client) EditMessage(ctx context.Context, conv chat.ConvID, message chat.Seq, r client.Revision) (chat.Ack, error) {
 	reply, err := c.write(ctx, Request{Method: http.MethodPatch, Path: Path(conversationsPath, conv, "messages", message)}, &wire.EditRequest{
 		Header: wire.Header{Conv: conv}, Target: message,
-		Text: r.Text, Mentions: r.Mentions, Preview: r.Preview, ContentType: r.ContentType, Data: r.Data, More: r.More,
+		Text: r.Text, Mentions: r.Mentions, Preview: r.Preview, ContentType: r.ContentType, Data: r.Data, More: r.More, Buttons: r.Buttons,
 	})
 	return reply.Ack, err
+}
+
+// ClosePoll ends the voting in a poll that the application has sent.
+func (c *Client) ClosePoll(ctx context.Context, conv chat.ConvID, poll chat.Seq) (chat.Ack, error) {
+	return c.change(ctx, http.MethodPost, Path(conversationsPath, conv, "messages", poll, "close"), nil)
 }
 
 // DeleteMessage deletes any user's message for all members.

@@ -84,6 +84,7 @@ export class Client {
             const ofLevel4 = (listed !== undefined || (type === "alter" && policy) ? "channels" : "") ||
                 (data ? "data" : more ? "streaming" : type === "edit" && content_type ? "edit_content_type" : "");
             const needs = [
+                [object["buttons"] || object["click"] || object["poll"], "buttons", 8],
                 [object["guest"], "guests", 6],
                 [ofLevel5, ofLevel5, 5],
                 ...permissions.filter(([name]) => (type === "alter" || type === "create") && object[name]),
@@ -371,8 +372,9 @@ export class Client {
     }
     /** Like `edit`, but can also change the message's link preview, content type and custom data. */
     editMessage(conv, target, content) {
-        const { text, mentions, preview, content_type, data, more } = content;
-        return this.request({ type: "edit", conv, id: newID(), target, text, mentions, preview: isPrivate(conv) ? undefined : preview, content_type, data, more });
+        const { text, mentions, preview, content_type, data, more, buttons } = content;
+        const link = isPrivate(conv) ? undefined : preview;
+        return this.request({ type: "edit", conv, id: newID(), target, text, mentions, preview: link, content_type, data, more, buttons });
     }
     /** Deletes a message for all members. Requires the server feature `messages`. */
     erase(conv, target) {

@@ -26,11 +26,11 @@ export function applyToNote(note, entry, self) {
         case "message":
             return { ...note, replies: (note.replies ?? 0) + 1, repliers: latestRepliers([...(note.repliers ?? []), entry.sender]) };
         case "edit": {
-            const { preview = note.preview, as_sent, data, more, streamed } = structureOf(entry);
+            const { preview = note.preview, as_sent, data, more, streamed, buttons, poll_closed } = structureOf(entry);
             if (as_sent)
-                return { ...note, preview };
+                return { ...note, preview, ...(poll_closed && { poll_closed }) };
             const { seq: edit, time: edited, text, content_type } = entry;
-            return { ...note, preview, edit, edited, text, content_type, data_json: data && JSON.stringify(data), more, streamed };
+            return { ...note, preview, edit, edited, text, content_type, data_json: data && JSON.stringify(data), more, streamed, ...(buttons && { buttons }) };
         }
         case "redact":
             return { seq: note.seq, erased: true, replies: note.replies, repliers: note.repliers };

@@ -41,6 +41,8 @@ export { doNotDisturb, setDoNotDisturb, setStatus } from "./availability.js";
 export { emailNotices, setEmailNotices } from "./email-notices.js";
 export { findMembers, findPeople, inCommon, previewInvitation, setProfileData } from "./people.js";
 export { profiles } from "./state/profiles.js";
+export { commandOf, setCommands } from "./commands.js";
+export { buttonsOf, clickButton, closePoll, pollOf } from "./controls.js";
 export { deleteAllMessages, reportMessage, reportOf } from "./moderate.js";
 export { ownReactions } from "./reactions.js";
 export { dropPreview, firstLink, previewLink, whoReacted } from "./sharing.js";

@@ -1,5 +1,5 @@
 import { ChatError } from "./errors.js";
-import type { Ack, Attachment, Data, Entry, LinkPreview, Source } from "./protocol.js";
+import type { Ack, Attachment, Button, Data, Entry, LinkPreview, NewPoll, Source } from "./protocol.js";
 import type { FileSource } from "./blob.js";
 import type { UploadRecord } from "./media/file-upload.js";
 /** A message to send with `Client.send`. Set exactly one of `conv` and `to`. */
@@ -45,6 +45,12 @@ export interface Message {
     data?: Data;
     /** Marks the message as unfinished until an edit without `more`. `stream` manages this flag. Requires the server feature `streaming`. */
     more?: boolean;
+    /** Up to 10 choices that the message offers. Requires the server feature `buttons`, and is not available in private conversations. */
+    buttons?: Button[];
+    /** The value of a button of the message `target`. `clickButton` sets this. */
+    click?: string;
+    /** Makes the message a poll, with `text` as its question. Requires the server feature `polls`, and is not available in private conversations. */
+    poll?: NewPoll;
     /**
      * The idempotency key, a UUID. Messages with the same ID are stored only once, even from different processes. Generated
      * by default.
@@ -75,6 +81,8 @@ export interface Revision {
     data?: Data;
     /** Keeps a streamed message unfinished. */
     more?: boolean;
+    /** The new buttons. An empty list removes them. By default, the message keeps its buttons. */
+    buttons?: Button[];
 }
 /** A message in the outbox, with its delivery state. */
 export interface Outgoing extends Message {
@@ -100,7 +108,7 @@ export interface Outgoing extends Message {
 }
 export declare const textRunes = 99999;
 /** Throws for a message that any node would reject, before it is added to the outbox. */
-export declare function checkMessage({ conv, to, text, attachments, files, uploads, forward, data }: Message): void;
+export declare function checkMessage({ conv, to, text, attachments, files, uploads, forward, data, more }: Message): void;
 /** The metadata of a message, as returned by {@link structureOf}. */
 export interface Structure {
     /** The mentioned users. */
@@ -121,7 +129,7 @@ export interface Structure {
     };
     /** The link preview. The `preview` of a note or of a later edit replaces it. */
     preview?: LinkPreview;
-    /** Set on an edit that changes only the link preview of a message that was never edited. */
+    /** Set on an edit that changes only the link preview of a message that was never edited, or closes a poll. */
     as_sent?: boolean;
     /** The application's custom data. In an edit, it replaces the message's data. */
     data?: Data;
@@ -131,6 +139,17 @@ export interface Structure {
     streamed?: boolean;
     /** Set if the before-send webhook replaced the author's text. */
     rewritten?: boolean;
+    /** The choices that the message offers. In an edit, they replace the message's buttons. */
+    buttons?: Button[];
+    /** The value of the button that this reply has clicked. */
+    click?: string;
+    /** Set if the message is a poll, whose `count` options are the last lines of its text. Read it with `pollOf`. */
+    poll?: {
+        count: number;
+        multiple?: boolean;
+    };
+    /** Set on the edits of a poll from the one that has closed it. */
+    poll_closed?: boolean;
     /** The incoming webhook that posted the message. The request chooses `username` freely, so show it only next to `name`. */
     webhook?: {
         name: string;

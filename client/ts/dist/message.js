@@ -4,13 +4,13 @@ const textBytes = 400 * 1024;
 export const textRunes = 99_999;
 const frameSlack = 1024; // maximum size of a send frame, excluding the text
 /** Throws for a message that any node would reject, before it is added to the outbox. */
-export function checkMessage({ conv, to, text, attachments, files, uploads, forward, data }) {
+export function checkMessage({ conv, to, text, attachments, files, uploads, forward, data, more }) {
     const refuse = (code, why) => {
         throw new ChatError(code, why);
     };
     if (!conv === !to)
         refuse("invalid", "set exactly one of conv (a conversation ID) and to (a user ID)");
-    const attaches = attachments?.length || files?.length || uploads?.length || forward;
+    const attaches = attachments?.length || files?.length || uploads?.length || forward || more;
     if (typeof text !== "string" || (text === "" && !attaches))
         refuse("invalid", "the message text is empty");
     if (/\p{Surrogate}/u.test(text))

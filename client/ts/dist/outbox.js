@@ -5,6 +5,10 @@ import { closedOwners, holdOwner } from "./owner.js";
 import { jitter, mayBeDone, pauseAfter, withTimeout } from "./retry.js";
 const unackedMax = 32; // the server's limit per conversation
 const waitingMax = 10_000;
+const optionalFields = [
+    "conv", "to", "content_type", "after", "only", "everyone", "forward", "preview", "data", "more", "target", "mentions", "attachments", "files",
+    "buttons", "click", "poll",
+];
 const storageWithin = 5000; // ms; a storage that hangs must not block sending
 export const prefix = "outbox/";
 /**
@@ -71,11 +75,12 @@ export class Outbox {
             throw new ChatError("invalid", "sending files requires createClient");
         if (this.waiting().length >= waitingMax)
             throw new ChatError("busy", `too many unsent messages (limit: ${waitingMax})`);
-        const { conv, to, text, content_type, target, mentions, attachments, files, only, everyone, after, forward, preview, cluster, data, more } = message;
-        const outgoing = { id: message.id ?? newID(), text, time: serviceTime(), state: "waiting", cluster };
-        Object.assign(outgoing, conv && { conv }, to && { to }, content_type && { content_type }, after && { after });
-        Object.assign(outgoing, only && { only }, everyone && { everyone }, forward && { forward }, preview && { preview }, data && { data }, more && { more });
-        Object.assign(outgoing, target && { target }, mentions?.length && { mentions }, attachments?.length && { attachments }, files?.length && { files });
+        const outgoing = { id: message.id ?? newID(), text: message.text, time: serviceTime(), state: "waiting", cluster: message.cluster };
+        for (const name of optionalFields) {
+            const value = message[name];
+            if (Array.isArray(value) ? value.length : value)
+                Object.assign(outgoing, { [name]: value });
+        }
         if (message.uploads?.length)
             Object.assign(outgoing, { uploads: message.uploads, background: message.background });
         const item = this.item(prefix + newID(), outgoing, message.id === undefined);

@@ -66,6 +66,15 @@ export interface Box {
     /** The wrapped key in base64url. Omitted for a member who does not receive the key. */
     box?: string;
 }
+/** Button is a choice that a message offers. */
+export interface Button {
+    /** The text on the button. */
+    label: string;
+    /** Identifies the button to the message's author. Every reader can see it. */
+    value: string;
+    /** primary or danger. Omit it for an ordinary button. */
+    style?: string;
+}
 /** Change assigns a role to a user. The role none removes the user from the conversation. */
 export interface Change {
     /** The user ID. */
@@ -350,6 +359,13 @@ export interface Mark {
     /** If true, other members do not see this position. */
     private?: boolean;
 }
+/** NewPoll describes a poll to send. The message's text is the question. */
+export interface NewPoll {
+    /** Two to ten different answers. */
+    options: string[];
+    /** True if a user can vote for several options. */
+    multiple?: boolean;
+}
 /** Note summarizes the edits, replies and reactions of a message. */
 export interface Note {
     seq: number;
@@ -384,6 +400,10 @@ export interface Note {
     more?: boolean;
     /** True if the latest edit continued or finished a streamed message. Do not label the message as edited. */
     streamed?: boolean;
+    /** The current buttons, if an edit has changed them. */
+    buttons?: Button[];
+    /** True if the message is a poll that has been closed. */
+    poll_closed?: boolean;
 }
 /** Page contains a page of entries. It is the response to history. */
 export interface Page {

@@ -97,6 +97,7 @@ export class Client<S extends Sealer = Sealer> {
         (listed !== undefined || (type === "alter" && policy) ? "channels" : "") ||
         (data ? "data" : more ? "streaming" : type === "edit" && content_type ? "edit_content_type" : "");
       const needs: (readonly [unknown, string, number])[] = [
+        [object["buttons"] || object["click"] || object["poll"], "buttons", 8],
         [object["guest"], "guests", 6],
         [ofLevel5, ofLevel5, 5],
         ...permissions.filter(([name]) => (type === "alter" || type === "create") && object[name]),
@@ -413,8 +414,9 @@ export class Client<S extends Sealer = Sealer> {
 
   /** Like `edit`, but can also change the message's link preview, content type and custom data. */
   editMessage(conv: string, target: number, content: Revision): Promise<Ack> {
-    const { text, mentions, preview, content_type, data, more } = content;
-    return this.request({ type: "edit", conv, id: newID(), target, text, mentions, preview: isPrivate(conv) ? undefined : preview, content_type, data, more });
+    const { text, mentions, preview, content_type, data, more, buttons } = content;
+    const link = isPrivate(conv) ? undefined : preview;
+    return this.request({ type: "edit", conv, id: newID(), target, text, mentions, preview: link, content_type, data, more, buttons });
   }
 
   /** Deletes a message for all members. Requires the server feature `messages`. */

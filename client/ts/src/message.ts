@@ -1,5 +1,5 @@
 import { ChatError } from "./errors.js";
-import type { Ack, Attachment, Data, Entry, LinkPreview, Source } from "./protocol.js";
+import type { Ack, Attachment, Button, Data, Entry, LinkPreview, NewPoll, Source } from "./protocol.js";
 import { bytesOf, frameBytes } from "./socket.js";
 import type { FileSource } from "./blob.js";
 import type { UploadRecord } from "./media/file-upload.js";
@@ -47,6 +47,12 @@ export interface Message {
   data?: Data;
   /** Marks the message as unfinished until an edit without `more`. `stream` manages this flag. Requires the server feature `streaming`. */
   more?: boolean;
+  /** Up to 10 choices that the message offers. Requires the server feature `buttons`, and is not available in private conversations. */
+  buttons?: Button[];
+  /** The value of a button of the message `target`. `clickButton` sets this. */
+  click?: string;
+  /** Makes the message a poll, with `text` as its question. Requires the server feature `polls`, and is not available in private conversations. */
+  poll?: NewPoll;
   /**
    * The idempotency key, a UUID. Messages with the same ID are stored only once, even from different processes. Generated
    * by default.
@@ -78,6 +84,8 @@ export interface Revision {
   data?: Data;
   /** Keeps a streamed message unfinished. */
   more?: boolean;
+  /** The new buttons. An empty list removes them. By default, the message keeps its buttons. */
+  buttons?: Button[];
 }
 
 /** A message in the outbox, with its delivery state. */
@@ -108,12 +116,12 @@ export const textRunes = 99_999;
 const frameSlack = 1024; // maximum size of a send frame, excluding the text
 
 /** Throws for a message that any node would reject, before it is added to the outbox. */
-export function checkMessage({ conv, to, text, attachments, files, uploads, forward, data }: Message): void {
+export function checkMessage({ conv, to, text, attachments, files, uploads, forward, data, more }: Message): void {
   const refuse = (code: string, why: string): never => {
     throw new ChatError(code, why);
   };
   if (!conv === !to) refuse("invalid", "set exactly one of conv (a conversation ID) and to (a user ID)");
-  const attaches = attachments?.length || files?.length || uploads?.length || forward;
+  const attaches = attachments?.length || files?.length || uploads?.length || forward || more;
   if (typeof text !== "string" || (text === "" && !attaches)) refuse("invalid", "the message text is empty");
   if (/\p{Surrogate}/u.test(text)) refuse("invalid_utf8", "the message text is not valid Unicode: it contains an unpaired surrogate");
   const runes = text.length <= textRunes ? 0 : [...text].length;
@@ -139,7 +147,7 @@ export interface Structure {
   forward?: { sender: string; time: number; conv?: string; seq?: number; title?: string };
   /** The link preview. The `preview` of a note or of a later edit replaces it. */
   preview?: LinkPreview;
-  /** Set on an edit that changes only the link preview of a message that was never edited. */
+  /** Set on an edit that changes only the link preview of a message that was never edited, or closes a poll. */
   as_sent?: boolean;
   /** The application's custom data. In an edit, it replaces the message's data. */
   data?: Data;
@@ -149,6 +157,14 @@ export interface Structure {
   streamed?: boolean;
   /** Set if the before-send webhook replaced the author's text. */
   rewritten?: boolean;
+  /** The choices that the message offers. In an edit, they replace the message's buttons. */
+  buttons?: Button[];
+  /** The value of the button that this reply has clicked. */
+  click?: string;
+  /** Set if the message is a poll, whose `count` options are the last lines of its text. Read it with `pollOf`. */
+  poll?: { count: number; multiple?: boolean };
+  /** Set on the edits of a poll from the one that has closed it. */
+  poll_closed?: boolean;
   /** The incoming webhook that posted the message. The request chooses `username` freely, so show it only next to `name`. */
   webhook?: { name: string; username?: string };
   /** When the message was written, if an import appended it after newer entries. Read it with {@link writtenAt}. */

@@ -49,6 +49,10 @@ interface Lane {
 
 const unackedMax = 32; // the server's limit per conversation
 const waitingMax = 10_000;
+const optionalFields = [
+  "conv", "to", "content_type", "after", "only", "everyone", "forward", "preview", "data", "more", "target", "mentions", "attachments", "files",
+  "buttons", "click", "poll",
+] as const;
 const storageWithin = 5000; // ms; a storage that hangs must not block sending
 export const prefix = "outbox/";
 
@@ -111,11 +115,11 @@ export class Outbox {
     if (this.error) throw this.error;
     if ((message.uploads ?? message.files)?.length && !this.uploads) throw new ChatError("invalid", "sending files requires createClient");
     if (this.waiting().length >= waitingMax) throw new ChatError("busy", `too many unsent messages (limit: ${waitingMax})`);
-    const { conv, to, text, content_type, target, mentions, attachments, files, only, everyone, after, forward, preview, cluster, data, more } = message;
-    const outgoing: Outgoing = { id: message.id ?? newID(), text, time: serviceTime(), state: "waiting", cluster };
-    Object.assign(outgoing, conv && { conv }, to && { to }, content_type && { content_type }, after && { after });
-    Object.assign(outgoing, only && { only }, everyone && { everyone }, forward && { forward }, preview && { preview }, data && { data }, more && { more });
-    Object.assign(outgoing, target && { target }, mentions?.length && { mentions }, attachments?.length && { attachments }, files?.length && { files });
+    const outgoing: Outgoing = { id: message.id ?? newID(), text: message.text, time: serviceTime(), state: "waiting", cluster: message.cluster };
+    for (const name of optionalFields) {
+      const value = message[name];
+      if (Array.isArray(value) ? value.length : value) Object.assign(outgoing, { [name]: value });
+    }
     if (message.uploads?.length) Object.assign(outgoing, { uploads: message.uploads, background: message.background });
     const item = this.item(prefix + newID(), outgoing, message.id === undefined);
     const answer = new Promise<Ack>((resolve, reject) => Object.assign(item, { resolve, reject }));

@@ -34,6 +34,17 @@ export interface Profile {
   guest?: boolean;
   /** The user is a bot account or an incoming webhook. Requires the server feature `bots`. */
   bot?: boolean;
+  /** What a bot offers to do. */
+  commands?: Command[];
+}
+
+/** Something that a bot offers in its profile. Users run it with a message that mentions the bot; see `commandOf`. */
+export interface Command {
+  /** Lowercase letters, digits, hyphens and underscores, without the slash. */
+  name: string;
+  /** Describes the arguments, such as "[environment]". */
+  usage?: string;
+  about?: string;
 }
 
 /**

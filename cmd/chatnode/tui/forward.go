@@ -36,6 +36,8 @@ func previewLines(p *chat.LinkPreview) []string {
 // previewChange describes an edit that changed only a link preview. It returns "" for other entries.
 func previewChange(e *chat.Entry) string {
 	switch s := e.Structure(); {
+	case s.PollClosed && s.Preview == nil:
+		return fmt.Sprintf("closed the poll #%d", e.Target)
 	case !s.AsSent || s.Preview == nil:
 		return ""
 	case s.Preview.URL == "":

@@ -273,8 +273,8 @@ func (d *drawing) entry(e *chat.Entry) {
 	if text != "" {
 		d.body(text, plain)
 	}
-	for _, file := range Files(e) {
-		d.body(file, plain)
+	for _, line := range slices.Concat(Files(e), Controls(e, n)) {
+		d.body(line, plain)
 	}
 	for _, line := range previewLines(e.Preview(n)) {
 		d.body(line, dim)

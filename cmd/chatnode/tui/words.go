@@ -44,7 +44,7 @@ func describe(e *chat.Entry) string {
 		if from := origin(e, nil); from != "" {
 			who += " (" + from + ")"
 		}
-		lines := append(Files(e), previewLines(e.Preview(nil))...)
+		lines := slices.Concat(Files(e), Controls(e, nil), previewLines(e.Preview(nil)))
 		if e.Body.Text != "" {
 			lines = slices.Insert(lines, 0, e.Body.Text)
 		}
@@ -91,6 +91,23 @@ func ownChange(e *chat.Entry) string {
 		return "joined"
 	}
 	return "left"
+}
+
+// Controls returns the lines that describe a message's buttons, or how to vote in it. note may be nil.
+func Controls(e *chat.Entry, note *chat.Note) []string {
+	var labels []string
+	for _, button := range e.Buttons(note) {
+		labels = append(labels, "["+Name(button.Label)+"]")
+	}
+	switch poll := e.Poll(note); {
+	case poll != nil && poll.Closed:
+		return []string{"poll (closed)"}
+	case poll != nil:
+		return []string{fmt.Sprintf("poll: vote with /react #%d %s", e.Seq, chat.VoteFor(0))}
+	case len(labels) > 0:
+		return []string{"buttons: " + strings.Join(labels, " ")}
+	}
+	return nil
 }
 
 // Files returns one line per attachment of a message, with its name and its URL or /download command.

@@ -14,6 +14,8 @@ export declare class Messages {
     sendAs(user: string, message: Omit<Message, "cluster">): Promise<Ack>;
     /** Changes a message that the application has sent. */
     edit(conv: string, seq: number, content: Revision): Promise<Ack>;
+    /** Ends the voting in a poll that the application has sent. Requires feature level 8. */
+    closePoll(conv: string, seq: number): Promise<Ack>;
     /** Deletes any user's message for all members. */
     delete(conv: string, seq: number): Promise<Ack>;
     /** Deletes the messages and reactions that a user has written in a conversation so far. That happens in the background. */

@@ -23,6 +23,10 @@ export class Messages {
     async edit(conv, seq, content) {
         return this.api.request("PATCH", path `/v1/conversations/${conv}/messages/${seq}`, { body: content, key: newID() });
     }
+    /** Ends the voting in a poll that the application has sent. Requires feature level 8. */
+    async closePoll(conv, seq) {
+        return this.api.request("POST", path `/v1/conversations/${conv}/messages/${seq}/close`, { key: newID() });
+    }
     /** Deletes any user's message for all members. */
     async delete(conv, seq) {
         return this.api.request("DELETE", path `/v1/conversations/${conv}/messages/${seq}`, { key: newID() });

@@ -13,7 +13,7 @@ export interface ActionTarget {
 }
 type Counts = TimelineMessage["reactions"];
 /** Returns the actions that a message offers to the user `me`, in the order of a menu. */
-export declare function offeredActions({ sender, deleted, text, entry }: TimelineMessage, may: Permissions, me: string): MessageAction[];
+export declare function offeredActions({ sender, deleted, text, entry, poll }: TimelineMessage, may: Permissions, me: string): MessageAction[];
 /** Adds up equal reactions, which older messages may have in two spellings. */
 export declare const foldReactions: (reactions: Counts) => Counts;
 /** Returns whether a list of reactions contains an emoji in any spelling. */

@@ -1,11 +1,11 @@
 import { isPrivate, structureOf } from "../message.js";
 import { countReaction, sameReaction } from "../reactions.js";
 /** Returns the actions that a message offers to the user `me`, in the order of a menu. */
-export function offeredActions({ sender, deleted, text, entry }, may, me) {
+export function offeredActions({ sender, deleted, text, entry, poll }, may, me) {
     if (deleted)
         return [];
     const own = sender === me;
-    const editable = !!entry && !structureOf(entry).forward && !entry.unreadable;
+    const editable = !!entry && !poll && !structureOf(entry).forward && !entry.unreadable;
     const offered = {
         react: may.react,
         quote: may.reply,

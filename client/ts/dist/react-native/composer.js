@@ -1,5 +1,5 @@
 import { Fragment as _Fragment, jsx as _jsx, jsxs as _jsxs } from "react/jsx-runtime";
-import { useEffect, useRef } from "react";
+import { useEffect, useRef, useState } from "react";
 import { Platform, ScrollView, StyleSheet, TextInput, View } from "react-native";
 import { kindOf } from "../media/kinds.js";
 import { plainLine } from "../messages/blocks.js";
@@ -13,8 +13,10 @@ import { useRequest } from "../react/use-request.js";
 import { useThread } from "../react/use-timeline.js";
 import { useTray } from "../react/use-tray.js";
 import { Photo } from "./attachment.js";
+import { useComponents } from "./config.js";
 import { IconButton, Label, layout, Notice, TextButton } from "./controls.js";
 import { useDevice } from "./device.js";
+import { NewPoll } from "./message-controls.js";
 import { PersonRow } from "./people.js";
 import { useColors, useDirection } from "./theme.js";
 const pickers = [
@@ -27,6 +29,8 @@ export function Composer({ conv, root = 0 }) {
     const [format, colors, direction, device, picking] = [useFormat(), useColors(), useDirection(), useDevice(), useRequest()];
     const [composer, { tray, uploads, enabled }, timeline] = [useComposer(conv, root), useTray(conv, root), useThread(conv, root)];
     const { text, editing, quote, suggestions, charactersLeft, slowMs } = composer;
+    const { NewPoll: PollForm = NewPoll } = useComponents();
+    const [asking, setAsking] = useState(false);
     const field = useRef(null);
     const target = (editing ?? quote)?.seq;
     useEffect(() => {
@@ -40,7 +44,7 @@ export function Composer({ conv, root = 0 }) {
     const attach = (pick) => picking.run(async () => tray.add(await pick()));
     const offered = enabled && !editing ? pickers.filter(({ source }) => device[source]).slice(0, text ? 1 : undefined) : []; // a text needs the room
     const onChangeText = (next) => composer.setText(next, caretAfter(text, next));
-    return (_jsxs(View, { style: [styles.composer, { borderColor: colors.border }], children: [_jsxs(ScrollView, { keyboardShouldPersistTaps: "always", style: styles.extras, children: [suggestions.map((one) => _jsx(PersonRow, { user: one.user, name: one.name, detail: one.handle, onPress: () => composer.pick(one) }, one.key)), _jsx(Context, { ...composer }), !editing && uploads.map((upload) => _jsx(Upload, { upload: upload }, upload.key))] }), _jsx(Notice, { text: composer.guests && format.text("hasGuests") }), composer.hints.map((hint, i) => _jsx(Notice, { text: hintText(format, hint) }, i)), charactersLeft !== undefined && _jsx(Notice, { error: charactersLeft < 0, text: limitText(format, charactersLeft) }), _jsx(Notice, { error: true, text: error && format.error(error) }), _jsxs(View, { style: styles.row, children: [offered.map(({ source, icon, name }) => (_jsx(IconButton, { icon: icon, label: format.text(name), disabled: picking.busy, onPress: () => attach(device[source]) }, source))), _jsx(TextInput, { ref: field, multiline: true, value: text, "aria-label": label, placeholder: slowMs ? slowModeText(format, slowMs) : label, placeholderTextColor: colors.muted, ...(Platform.OS === "web" && { rows: text.split("\n").length, dir: text ? "auto" : direction }), style: [layout.fill, styles.field, { color: colors.text, backgroundColor: colors.bubble }], onChangeText: onChangeText, onSelectionChange: ({ nativeEvent }) => composer.setCaret(nativeEvent.selection.end) }), _jsx(IconButton, { primary: true, icon: editing ? "check" : "send", label: format.text(editing ? "save" : "send"), disabled: !composer.canSend || picking.busy, onPress: composer.send })] })] }));
+    return (_jsxs(View, { style: [styles.composer, { borderColor: colors.border }], children: [_jsxs(ScrollView, { keyboardShouldPersistTaps: "always", style: styles.extras, children: [suggestions.map((one) => _jsx(PersonRow, { user: one.user, name: one.name, detail: one.handle, onPress: () => composer.pick(one) }, one.key)), _jsx(Context, { ...composer }), !editing && uploads.map((upload) => _jsx(Upload, { upload: upload }, upload.key))] }), _jsx(Notice, { text: composer.guests && format.text("hasGuests") }), composer.hints.map((hint, i) => _jsx(Notice, { text: hintText(format, hint) }, i)), charactersLeft !== undefined && _jsx(Notice, { error: charactersLeft < 0, text: limitText(format, charactersLeft) }), _jsx(Notice, { error: true, text: error && format.error(error) }), _jsxs(View, { style: styles.row, children: [offered.map(({ source, icon, name }) => (_jsx(IconButton, { icon: icon, label: format.text(name), disabled: picking.busy, onPress: () => attach(device[source]) }, source))), composer.canPoll && !editing && !text && _jsx(IconButton, { icon: "poll", label: format.text("newPoll"), onPress: () => setAsking(true) }), asking && _jsx(PollForm, { conv: conv, root: root, onClose: () => setAsking(false) }), _jsx(TextInput, { ref: field, multiline: true, value: text, "aria-label": label, placeholder: slowMs ? slowModeText(format, slowMs) : label, placeholderTextColor: colors.muted, ...(Platform.OS === "web" && { rows: text.split("\n").length, dir: text ? "auto" : direction }), style: [layout.fill, styles.field, { color: colors.text, backgroundColor: colors.bubble }], onChangeText: onChangeText, onSelectionChange: ({ nativeEvent }) => composer.setCaret(nativeEvent.selection.end) }), _jsx(IconButton, { primary: true, icon: editing ? "check" : "send", label: format.text(editing ? "save" : "send"), disabled: !composer.canSend || picking.busy, onPress: composer.send })] })] }));
 }
 function ReadOnly({ conv }) {
     const format = useFormat();

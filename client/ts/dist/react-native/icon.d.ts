@@ -9,6 +9,7 @@ declare const icons: {
     file: [number, number, number, number][];
     more: [number, number, number][];
     next: [number, number, number, number][];
+    poll: [number, number, number, number][];
     search: ([number, number, number] | [number, number, number, number])[];
     send: [number, number, number, number][];
 };

@@ -21,6 +21,7 @@ export { MessageText } from "./message-text.js";
 export { Message } from "./message.js";
 export { NewConversation } from "./new-conversation.js";
 export { PhotoViewer } from "./photo-viewer.js";
+export { MessageButtons, NewPoll, PollOptions } from "./message-controls.js";
 export { ReactionPicker, Reactions } from "./reactions.js";
 export { ChatScreen } from "./screen.js";
 export { Search } from "./search.js";

@@ -8,6 +8,7 @@ import { ComposerContext } from "./composer-context.js";
 import { slowModeText } from "./composer-labels.js";
 import { useComponents } from "./config.js";
 import { IconButton } from "./icon-button.js";
+import { NewPoll } from "./lazy-controls.js";
 import { useName } from "./names.js";
 import { useChat, useConnection } from "./provider.js";
 import { useFormat } from "./settings.js";
@@ -48,7 +49,7 @@ function useFocusRequests(draft, field) {
     useEffect(() => draft.targeted.listen(() => requestAnimationFrame(() => field.current?.focus({ preventScroll: true }))), [draft, field]);
 }
 function Editor({ draft, composer, autoFocus }) {
-    const { Suggestions: List = Suggestions, ComposerContext: Context = ComposerContext } = useComponents();
+    const { Suggestions: List = Suggestions, ComposerContext: Context = ComposerContext, NewPoll: PollForm = NewPoll } = useComponents();
     const { Tray: Files = Tray, AttachButton: Attach = AttachButton, VoiceButton: Voice = VoiceButton } = useComponents();
     const { conv, root } = draft;
     const { text, suggestions, mention, editing } = composer;
@@ -56,6 +57,8 @@ function Editor({ draft, composer, autoFocus }) {
     const touch = useSyncExternalStore(noChanges, isTouch, () => false);
     const field = useRef(null);
     const [chosen, choose] = useState(); // a key, so that the choice stays when the server adds results
+    const [asking, setAsking] = useState(false);
+    const ask = () => setAsking(true);
     const active = Math.max(0, suggestions.findIndex(({ key }) => key === chosen));
     const current = suggestions[active];
     useEffect(() => growWithText(field.current), [text]);
@@ -94,7 +97,7 @@ function Editor({ draft, composer, autoFocus }) {
     const label = format.text(root ? "writeReply" : "write");
     const { cancel, resolve, declinePreview } = composer;
     // ARIA allows no combobox role on a textarea, so the field stays a textbox that controls the list.
-    return (_jsxs("div", { className: "chatnode chatnode-composer", dir: format.dir, children: [_jsx(Context, { conv: conv, root: root, composer: { ...composer, cancel: thenFocus(cancel), resolve: thenFocus(resolve), declinePreview: thenFocus(declinePreview) } }), !editing && _jsx(Files, { conv: conv, root: root }), !editing && _jsx(Attach, { conv: conv, root: root }), _jsx("textarea", { className: "chatnode-reset", ref: field, rows: 1, dir: text ? "auto" : undefined, enterKeyHint: touch ? "enter" : "send", value: text, autoFocus: autoFocus, "aria-label": label, placeholder: composer.slowMs ? slowModeText(format, composer.slowMs) : label, "aria-autocomplete": "list", "aria-controls": current && id, "aria-activedescendant": current && `${id}-${active}`, onKeyDown: onKeyDown, onBlur: composer.dismiss, onSelect: ({ currentTarget }) => composer.setCaret(currentTarget.selectionEnd), onChange: ({ target }) => {
+    return (_jsxs("div", { className: "chatnode chatnode-composer", dir: format.dir, children: [_jsx(Context, { conv: conv, root: root, composer: { ...composer, cancel: thenFocus(cancel), resolve: thenFocus(resolve), declinePreview: thenFocus(declinePreview) } }), !editing && _jsx(Files, { conv: conv, root: root }), !editing && _jsx(Attach, { conv: conv, root: root }), composer.canPoll && !editing && !text && _jsx(IconButton, { icon: "poll", label: format.text("newPoll"), "aria-haspopup": "dialog", onClick: ask }), asking && _jsx(PollForm, { conv: conv, root: root, onClose: () => setAsking(false) }), _jsx("textarea", { className: "chatnode-reset", ref: field, rows: 1, dir: text ? "auto" : undefined, enterKeyHint: touch ? "enter" : "send", value: text, autoFocus: autoFocus, "aria-label": label, placeholder: composer.slowMs ? slowModeText(format, composer.slowMs) : label, "aria-autocomplete": "list", "aria-controls": current && id, "aria-activedescendant": current && `${id}-${active}`, onKeyDown: onKeyDown, onBlur: composer.dismiss, onSelect: ({ currentTarget }) => composer.setCaret(currentTarget.selectionEnd), onChange: ({ target }) => {
                     composer.setText(target.value, target.selectionEnd);
                     choose(undefined);
                 } }), !editing && _jsx(Voice, { conv: conv, root: root, onSend: composer.send }), _jsx(IconButton, { icon: editing ? "check" : "send", className: "chatnode-icon chatnode-send", label: format.text(editing ? "save" : "send"), "aria-disabled": !composer.canSend, onClick: thenFocus(composer.send) }), current && _jsx(List, { id: id, suggestions: suggestions, active: active, onPick: pick })] }));

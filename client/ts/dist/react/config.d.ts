@@ -25,6 +25,7 @@ import type { SearchProps } from "./search.js";
 import { type Features } from "./settings.js";
 import type { Texts } from "./texts.js";
 import type { TrayProps } from "./tray.js";
+import type { ControlsProps, NewPollProps } from "./use-controls.js";
 import type { VoiceButtonProps } from "./voice-button.js";
 import type { PhotoViewerProps } from "./viewer.js";
 import type { VoicePlayerProps } from "./voice-player.js";
@@ -50,6 +51,9 @@ export interface Components {
     ReactionPicker?: ComponentType<ReactionPickerProps>;
     DeleteDialog?: ComponentType<DeleteDialogProps>;
     ReportDialog?: ComponentType<ReportDialogProps>;
+    MessageButtons?: ComponentType<ControlsProps>;
+    PollOptions?: ComponentType<ControlsProps>;
+    NewPoll?: ComponentType<NewPollProps>;
     MessageText?: ComponentType<MessageTextProps>;
     Attachment?: ComponentType<AttachmentProps>;
     PhotoViewer?: ComponentType<PhotoViewerProps>;

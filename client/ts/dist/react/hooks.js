@@ -7,6 +7,7 @@ export { ChatProvider, useChat, useConnection, useInbox, usePerson } from "./pro
 export { useAuthor, useConversationTitle, useName, useTypingText } from "./names.js";
 export { useBlocking } from "./use-blocking.js";
 export { useConversationActions } from "./use-conversation-actions.js";
+export { useControls } from "./use-controls.js";
 export { useConversations, useInboxItem } from "./use-conversations.js";
 export { useMembers } from "./use-members.js";
 export { useOpenThread, useUnreadTargets } from "./use-navigation.js";

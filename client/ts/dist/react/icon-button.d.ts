@@ -25,6 +25,7 @@ declare const paths: {
     pause: string;
     pin: string;
     play: string;
+    poll: string;
     reply: string;
     search: string;
     send: string;

@@ -30,6 +30,8 @@ export { Avatar, type AvatarProps } from "./avatar.js";
 export { SystemMessage, type SystemMessageProps } from "./system-message.js";
 export { Quote, type QuoteProps } from "./quote.js";
 export { LinkCard, type LinkCardProps } from "./link-card.js";
+export { MessageButtons, NewPoll, PollOptions } from "./lazy-controls.js";
+export type { ControlsProps, NewPollProps } from "./use-controls.js";
 export { Reactions, type ReactionsProps } from "./reactions.js";
 export type { MessageMenuProps } from "./message-menu.js";
 export { DeleteDialog, MessageMenu, ReactionPicker, ReportDialog } from "./message-overlay.js";

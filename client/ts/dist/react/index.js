@@ -23,6 +23,7 @@ export { Avatar } from "./avatar.js";
 export { SystemMessage } from "./system-message.js";
 export { Quote } from "./quote.js";
 export { LinkCard } from "./link-card.js";
+export { MessageButtons, NewPoll, PollOptions } from "./lazy-controls.js";
 export { Reactions } from "./reactions.js";
 export { DeleteDialog, MessageMenu, ReactionPicker, ReportDialog } from "./message-overlay.js";
 export { MessageList, UnreadMarker } from "./message-list.js";

@@ -8,6 +8,7 @@ import { Attachments } from "./attachment.js";
 import { Avatar } from "./avatar.js";
 import { useComponents } from "./config.js";
 import { IconButton } from "./icon-button.js";
+import { MessageButtons, PollOptions } from "./lazy-controls.js";
 import { LinkCard } from "./link-card.js";
 import { useMessageOverlay } from "./message-overlay.js";
 import { MessageText } from "./message-text.js";
@@ -65,13 +66,14 @@ function Author({ user, entry, hidden }) {
     return (_jsxs(_Fragment, { children: [avatars && !hidden && _jsx(Picture, { user: user, name: webhook?.name, size: 32 }), _jsxs("strong", { className: hidden ? "chatnode-hidden" : "chatnode-author", children: [_jsx("bdi", { children: webhook?.name ?? name }), (webhook || bot) && _jsxs(_Fragment, { children: [" ", _jsx("span", { className: "chatnode-bot", children: format.text("bot") }), " ", _jsx("small", { dir: "auto", children: webhook?.username })] })] })] }));
 }
 function Content({ conv, message }) {
-    const { MessageText: Text = MessageText } = useComponents();
+    const { MessageText: Text = MessageText, MessageButtons: Buttons = MessageButtons, PollOptions: Options = PollOptions } = useComponents();
     const format = useFormat();
     const marks = useMarks(conv, message);
     const stored = "seq" in message ? message : undefined;
     const entry = stored?.entry;
-    const text = message.text && _jsx(Text, { text: message.text, contentType: message.content_type, marks: marks });
-    return (_jsxs(_Fragment, { children: [_jsx(Attachments, { conv: conv, message: message }), stored?.deleted && _jsx("p", { className: "chatnode-deleted", children: format.text("deleted") }), entry?.unreadable && _jsx("p", { className: "chatnode-deleted", children: format.text("encrypted") }), isLong(message.text) ? _jsx(Collapsible, { initiallyOpen: !!message.more, children: text }) : text] }));
+    const source = stored?.poll?.question ?? message.text;
+    const text = source && _jsx(Text, { text: source, contentType: message.content_type, marks: marks });
+    return (_jsxs(_Fragment, { children: [_jsx(Attachments, { conv: conv, message: message }), stored?.deleted && _jsx("p", { className: "chatnode-deleted", children: format.text("deleted") }), entry?.unreadable && _jsx("p", { className: "chatnode-deleted", children: format.text("encrypted") }), isLong(source) ? _jsx(Collapsible, { initiallyOpen: !!message.more, children: text }) : text, stored?.poll && _jsx(Options, { conv: conv, message: stored }), stored?.buttons && _jsx(Buttons, { conv: conv, message: stored })] }));
 }
 /** Limits the height of a long text. A streamed message starts open, so that it does not collapse while it is being read. */
 function Collapsible({ initiallyOpen, children }) {

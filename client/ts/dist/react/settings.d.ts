@@ -26,6 +26,8 @@ export interface Features {
     report?: boolean;
     linkPreviews?: boolean;
     mentions?: boolean;
+    /** The button that creates a poll. Existing polls are always shown. */
+    polls?: boolean;
     /** Once this has been false, the client keeps its drafts out of the storage. */
     drafts?: boolean;
     attachments?: boolean;

@@ -80,6 +80,18 @@ export declare const defaultTexts: {
     otherDraft?: string | undefined;
     addOtherDraft?: string | undefined;
     unsentDraft?: string | undefined;
+    choiceIsPublic?: string | undefined;
+    newPoll?: string | undefined;
+    pollQuestion?: string | undefined;
+    pollOption?: string | undefined;
+    pollMultiple?: string | undefined;
+    pollChooseOne?: string | undefined;
+    pollChooseAny?: string | undefined;
+    pollClosed?: string | undefined;
+    pollNotAnonymous?: string | undefined;
+    pollVotes?: Plural | undefined;
+    closePoll?: string | undefined;
+    closePollWarning?: string | undefined;
     dropHere?: string | undefined;
     originalQuality?: string | undefined;
     splitIntoMessages?: Plural | undefined;

@@ -2,10 +2,11 @@
 import { catalogOf, isRightToLeft, pluralRuleOf } from "./languages.js";
 import { commonTexts } from "./texts/common.js";
 import { composerTexts } from "./texts/composer.js";
+import { controlTexts } from "./texts/controls.js";
 import { mediaTexts } from "./texts/media.js";
 import { messageTexts } from "./texts/message.js";
 import { shellTexts } from "./texts/shell.js";
-const partTexts = { ...shellTexts, ...messageTexts, ...composerTexts, ...mediaTexts };
+const partTexts = { ...shellTexts, ...messageTexts, ...composerTexts, ...controlTexts, ...mediaTexts };
 /** The English texts of the components. Names in braces are placeholders. */
 export const defaultTexts = { ...partTexts, ...commonTexts };
 /** Returns whether two times are on the same day in the device's time zone. */

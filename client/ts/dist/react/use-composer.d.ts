@@ -55,6 +55,8 @@ export interface ComposerView {
     slowMs: number;
     canPost: boolean;
     canSend: boolean;
+    /** Whether to offer a new poll, which takes at least three members. */
+    canPoll?: boolean;
     /** Sends the text and the files of `useTray`, or saves the edit. Returns false if nothing was queued. */
     send(this: void): boolean;
     /** Why the last message could not be queued. It stays in the field. */

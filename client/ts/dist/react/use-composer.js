@@ -1,5 +1,6 @@
 "use client";
 import { useEffect, useMemo, useState } from "react";
+import { addressCommand, begunCommand, botCommands, possibleBots } from "../compose/bot-commands.js";
 import { hideChannelLinks, restoreChannelLinks } from "../compose/channel-links.js";
 import { syncDrafts } from "../compose/draft-sync.js";
 import { draftOf } from "../compose/drafts.js";
@@ -9,11 +10,13 @@ import { sendDraft, showsTyping } from "../compose/send.js";
 import { begunMention } from "../compose/suggestions.js";
 import { structureOf } from "../message.js";
 import { repliesOf } from "../timeline.js";
+import { hasPolls } from "../messages/controls.js";
 import { useChat } from "./provider.js";
 import { useFeature } from "./settings.js";
 import { useDraft } from "./use-draft.js";
 import { useGuests } from "./use-guests.js";
-import { useAudience, useLookup, useMentionHints, useSuggestions } from "./use-mentions.js";
+import { useGrants } from "./use-grants.js";
+import { commandSuggestions, useAudience, useLookup, useMentionHints, useSuggestions } from "./use-mentions.js";
 import { usePermissions } from "./use-permissions.js";
 import { useThread } from "./use-timeline.js";
 import { useTray } from "./use-tray.js";
@@ -25,14 +28,19 @@ export function useComposer(conv, root = 0) {
     const [timeline, may, { attachments }] = [useThread(conv, root), usePermissions(conv), useTray(conv, root)];
     const [mentions, previews, markdown] = [useFeature("mentions"), useFeature("linkPreviews"), useFeature("markdown")];
     const [typing, edits] = [useFeature("typing"), useFeature("edit")];
+    const polls = useFeature("polls");
+    const { has } = useGrants();
     const [input, setInput] = useState();
     const { typed, caret, sent, error } = input?.draft === draft ? input : {};
     // Deleted links are remembered until the field is empty, so that undo works.
     const links = useMemo(() => new Map(), [draft, edit?.message.seq, !source, markdown]);
     const text = markdown ? hideChannelLinks(source, links) : source;
-    const audience = useAudience(conv, timeline, mentions && /[@＠]/.test(text || (sent?.text ?? "")));
-    const mention = mentions && typed === text && caret ? begunMention(text, caret) : undefined;
-    const suggestions = useSuggestions(audience, mention?.query, !edit && !root);
+    const audience = useAudience(conv, timeline, mentions && /[@＠]|^\s*[/／]/.test(text || (sent?.text ?? "")));
+    const commands = edit || !mentions ? [] : botCommands(possibleBots(conv, audience), audience.profile);
+    const command = typed === text && caret ? begunCommand(text, caret) : undefined;
+    const mention = command ?? (mentions && typed === text && caret ? begunMention(text, caret) : undefined);
+    const people = useSuggestions(audience, command ? undefined : mention?.query, !edit && !root);
+    const suggestions = command ? commandSuggestions(commands, command.query) : people;
     const hints = useMentionHints(audience, mentions && !suggestions.length ? { text, sent, edit, threadOnly: !!root } : { text: "" });
     const guests = useGuests(draft, timeline);
     const lookup = useMemo(() => previewLookup(chat), [chat]);
@@ -50,7 +58,7 @@ export function useComposer(conv, root = 0) {
     const send = () => {
         if (!may.post || (draft.edit && (charactersLeft(draft.shown) ?? 0) < 0))
             return false;
-        const message = { ...composeText(draft.shown, audience, !!root), preview: link() };
+        const message = { ...composeText(addressCommand(draft.shown, commands) ?? draft.shown, audience, !!root), preview: link() };
         if (!mentions)
             message.mentions = message.everyone = undefined;
         if (!markdown)
@@ -77,7 +85,7 @@ export function useComposer(conv, root = 0) {
         cancel: () => draft.cancel(),
         editLast() {
             const last = timeline.messages.filter(({ sender, deleted }) => sender === chat.user && !deleted).pop();
-            if (edits && may.reply && !timeline.hasNewer && last?.entry && !structureOf(last.entry).forward)
+            if (edits && may.reply && !timeline.hasNewer && last?.entry && !last.poll && !structureOf(last.entry).forward)
                 draft.startEdit(last);
         },
         conflict: edit || !other ? undefined : hideChannelLinks(other.text),
@@ -87,6 +95,7 @@ export function useComposer(conv, root = 0) {
         charactersLeft: left,
         slowMs: (may.slowed && timeline.info?.slow_ms) || 0,
         canPost: may.post,
+        canPoll: polls && may.post && hasPolls(conv, has) && (timeline.info?.member_count ?? 0) > 2,
         canSend: may.post && (left ?? 0) >= 0 && (!!text.trim() || (!edit && attachments.length > 0)),
     };
 }

@@ -1,4 +1,5 @@
 import { type Audience } from "../compose/audience.js";
+import type { BotCommand } from "../compose/bot-commands.js";
 import { type MentionHint, type Writing } from "../compose/hints.js";
 import type { Lookup } from "../compose/lookup.js";
 import { type MentionSuggestion } from "../compose/suggestions.js";
@@ -16,5 +17,7 @@ export declare function useLookup(lookup: Lookup<unknown>, question: string | un
 export declare function useAudience(conv: string, { info, row, messages, membership }: TimelineView, needed: boolean): Audience;
 /** Returns the completions of the mention that is being typed, if there is one. */
 export declare function useSuggestions(audience: Audience, query: string | undefined, everyone: boolean): Suggestion[];
+/** Returns the completions of the name of a bot's command. */
+export declare const commandSuggestions: (commands: BotCommand[], query: string) => Suggestion[];
 /** Returns the notes about the mentions in a text. */
 export declare function useMentionHints(audience: Audience, writing: Writing): MentionHint[];

@@ -74,6 +74,8 @@ export function useSuggestions(audience, query, everyone) {
         return { ...one, name, handle: handle === name || (name === labels.get(one.user) && isKey(handle, name)) ? "" : handle };
     });
 }
+/** Returns the completions of the name of a bot's command. */
+export const commandSuggestions = (commands, query) => commands.filter(({ name }) => name.startsWith(query)).map(({ bot, name, usage = "", about = "", text }) => ({ key: text, user: bot, text, typed: false, name: `/${name} ${usage}`.trim(), handle: about }));
 /** Returns the notes about the mentions in a text. */
 export function useMentionHints(audience, writing) {
     const chat = useChat();

@@ -31,11 +31,12 @@ export function useMessageActions(conv, message, root = 0) {
         delete: useFeature("delete"),
     };
     const { counts, mine, toggle } = useReactions(conv, stored);
+    const isVote = (emoji) => stored?.poll?.options.some(({ reaction }) => sameReaction(reaction, emoji));
     const reacts = wanted.react && may.react;
     useEffect(() => (reacts ? favoritesOf(client).sync() : undefined), [client, reacts]);
     return {
         offered: stored ? offeredActions(stored, may, client.user).filter((action) => wanted[action]) : [],
-        reactions: (wanted.react && !stored?.deleted ? counts : []).map((reaction) => {
+        reactions: (wanted.react && !stored?.deleted ? counts : []).filter(({ text }) => !isVote(text)).map((reaction) => {
             const own = hasReaction(mine, reaction.text);
             return { ...reaction, own, enabled: own ? may.unreact : may.react };
         }),

@@ -38,6 +38,8 @@ export class Writer {
         const { conv, id, target, only, forward, content_type, text, mentions, everyone, data, more } = message;
         if (data)
             throw dataRefusal();
+        if (message.buttons || message.click || message.poll)
+            throw controlsRefusal();
         if (forward)
             throw new Refusal("invalid", "messages cannot be forwarded to an encrypted conversation: send the text as a new message");
         let attachments = message.attachments ?? [];
@@ -68,6 +70,8 @@ export class Writer {
         const { content_type, data, more } = edit;
         if (data)
             throw dataRefusal();
+        if (edit.buttons)
+            throw controlsRefusal();
         const takesBack = type !== "edit" && !text;
         return this.withCurrentKey(async (again) => {
             const sealed = await this.seal(type === "erase" ? "redact" : type, target, id, { text, mentions, content_type }, again).catch((error) => {
@@ -212,6 +216,9 @@ export class Writer {
             throw new Refusal("not_found", "the conversation does not exist, or you are not a member");
         await this.found({}).catch((error) => (error.code === "exists" ? this.of.sync() : Promise.reject(error)));
     }
+}
+function controlsRefusal() {
+    return new Refusal("forbidden", "an encrypted conversation cannot have buttons or polls, because they would not be encrypted");
 }
 function dataRefusal() {
     return new Refusal("forbidden", "messages in an encrypted conversation cannot have custom data, because it would not be encrypted");

@@ -167,6 +167,6 @@ export class Profiles extends Observable {
         }
     }
 }
-function fieldsOf({ name, about, avatar, address, disabled, guest, bot, status, data } = {}) {
-    return { name, about, avatar, address, disabled, guest, bot, status, data };
+function fieldsOf({ name, about, avatar, address, disabled, guest, bot, commands, status, data } = {}) {
+    return { name, about, avatar, address, disabled, guest, bot, commands, status, data };
 }

@@ -1,7 +1,8 @@
 import { type Content } from "../content.js";
+import { type Poll } from "../controls.js";
 import type { ChatError } from "../errors.js";
 import { type Outgoing } from "../message.js";
-import type { Attachment, Entry, FeedRow, Info, Receipt } from "../protocol.js";
+import type { Attachment, Button, Entry, FeedRow, Info, Receipt } from "../protocol.js";
 import type { Noted } from "./entries.js";
 /** A message in its current state. The object is replaced whenever the message changes, so it can be compared by identity. */
 export interface TimelineMessage extends Content {
@@ -30,6 +31,10 @@ export interface TimelineMessage extends Content {
     replies: number;
     /** The message is unfinished and has had no update for a minute. */
     interrupted: boolean;
+    /** The choices that the message offers now, if it has any. */
+    buttons?: Button[];
+    /** Set if the message is a poll. `text` then also has the options, and `reactions` also has the votes. */
+    poll?: Poll;
     /** The message as it was sent, unless it was deleted. */
     entry?: Entry;
 }

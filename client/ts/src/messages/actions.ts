@@ -21,10 +21,10 @@ export interface ActionTarget {
 type Counts = TimelineMessage["reactions"];
 
 /** Returns the actions that a message offers to the user `me`, in the order of a menu. */
-export function offeredActions({ sender, deleted, text, entry }: TimelineMessage, may: Permissions, me: string): MessageAction[] {
+export function offeredActions({ sender, deleted, text, entry, poll }: TimelineMessage, may: Permissions, me: string): MessageAction[] {
   if (deleted) return [];
   const own = sender === me;
-  const editable = !!entry && !structureOf(entry).forward && !(entry as Noted).unreadable;
+  const editable = !!entry && !poll && !structureOf(entry).forward && !(entry as Noted).unreadable;
   const offered: Record<MessageAction, boolean> = {
     react: may.react,
     quote: may.reply,

@@ -1,4 +1,4 @@
-import { useEffect, useRef, type ReactElement, type ReactNode } from "react";
+import { useEffect, useRef, useState, type ReactElement, type ReactNode } from "react";
 import { Platform, ScrollView, StyleSheet, TextInput, View } from "react-native";
 import type { FileSource } from "../blob.js";
 import type { FileUpload } from "../media/file-upload.js";
@@ -14,8 +14,10 @@ import { useRequest } from "../react/use-request.js";
 import { useThread } from "../react/use-timeline.js";
 import { useTray } from "../react/use-tray.js";
 import { Photo } from "./attachment.js";
+import { useComponents } from "./config.js";
 import { IconButton, Label, layout, Notice, TextButton } from "./controls.js";
 import { useDevice } from "./device.js";
+import { NewPoll } from "./message-controls.js";
 import { PersonRow } from "./people.js";
 import { useColors, useDirection } from "./theme.js";
 
@@ -37,6 +39,8 @@ export function Composer({ conv, root = 0 }: ComposerProps): ReactElement {
   const [format, colors, direction, device, picking] = [useFormat(), useColors(), useDirection(), useDevice(), useRequest()];
   const [composer, { tray, uploads, enabled }, timeline] = [useComposer(conv, root), useTray(conv, root), useThread(conv, root)];
   const { text, editing, quote, suggestions, charactersLeft, slowMs } = composer;
+  const { NewPoll: PollForm = NewPoll } = useComponents();
+  const [asking, setAsking] = useState(false);
   const field = useRef<TextInput>(null);
   const target = (editing ?? quote)?.seq;
   useEffect(() => {
@@ -65,6 +69,8 @@ export function Composer({ conv, root = 0 }: ComposerProps): ReactElement {
         {offered.map(({ source, icon, name }) => (
           <IconButton key={source} icon={icon} label={format.text(name)} disabled={picking.busy} onPress={() => attach(device[source]!)} />
         ))}
+        {composer.canPoll && !editing && !text && <IconButton icon="poll" label={format.text("newPoll")} onPress={() => setAsking(true)} />}
+        {asking && <PollForm conv={conv} root={root} onClose={() => setAsking(false)} />}
         <TextInput
           ref={field} multiline value={text} aria-label={label} placeholder={slowMs ? slowModeText(format, slowMs) : label} placeholderTextColor={colors.muted}
           {...(Platform.OS === "web" && { rows: text.split("\n").length, dir: text ? "auto" : direction })}

@@ -1,6 +1,7 @@
 import { createContext, useContext, useMemo, useState, type ComponentType, type ReactElement, type ReactNode } from "react";
 import { useColorScheme } from "react-native";
 import { ChatSettings, type ChatSettingsProps } from "../react/settings.js";
+import type { ControlsProps, NewPollProps } from "../react/use-controls.js";
 import type { AttachmentProps } from "./attachment.js";
 import type { AvatarProps } from "./avatar.js";
 import type { ComposerProps } from "./composer.js";
@@ -31,11 +32,14 @@ export interface Components {
   Header?: ComponentType<HeaderProps>;
   LinkCard?: ComponentType<LinkCardProps>;
   Message?: ComponentType<MessageProps>;
+  MessageButtons?: ComponentType<ControlsProps>;
   MessageList?: ComponentType<MessageListProps>;
   MessageMenu?: ComponentType<MessageMenuProps>;
   MessageText?: ComponentType<MessageTextProps>;
   NewConversation?: ComponentType<NewConversationProps>;
+  NewPoll?: ComponentType<NewPollProps>;
   PhotoViewer?: ComponentType<PhotoViewerProps>;
+  PollOptions?: ComponentType<ControlsProps>;
   Quote?: ComponentType<QuoteProps>;
   ReactionPicker?: ComponentType<ReactionPickerProps>;
   Reactions?: ComponentType<ReactionsProps>;

@@ -21,6 +21,8 @@ export { MessageText, type MessageTextProps } from "./message-text.js";
 export { Message, type MessageProps } from "./message.js";
 export { NewConversation, type NewConversationProps } from "./new-conversation.js";
 export { PhotoViewer, type PhotoViewerProps } from "./photo-viewer.js";
+export { MessageButtons, NewPoll, PollOptions } from "./message-controls.js";
+export type { ControlsProps, NewPollProps } from "../react/use-controls.js";
 export { ReactionPicker, Reactions, type ReactionPickerProps, type ReactionsProps } from "./reactions.js";
 export { ChatScreen, type ChatScreenProps } from "./screen.js";
 export { Search, type SearchProps } from "./search.js";

@@ -15,6 +15,7 @@ import { Attachment } from "./attachment.js";
 import { ConfiguredAvatar } from "./avatar.js";
 import { useComponents } from "./config.js";
 import { Label, layout, TextButton, Touchable } from "./controls.js";
+import { MessageButtons, PollOptions } from "./message-controls.js";
 import { MessageMenu } from "./message-menu.js";
 import { LinkCard, Quote } from "./message-parts.js";
 import { LongPressContext, MessageText } from "./message-text.js";
@@ -46,6 +47,7 @@ export function Message(props: MessageProps): ReactElement {
   const { conv, message, root, continued, onOpenThread } = props;
   const { MessageText: Text = MessageText, Attachment: File = Attachment, Quote: Quoted = Quote, LinkCard: Card = LinkCard } = useComponents();
   const { Reactions: Counts = Reactions, MessageMenu: Menu = MessageMenu, PhotoViewer: Viewer = PhotoViewer } = useComponents();
+  const { MessageButtons: Buttons = MessageButtons, PollOptions: Options = PollOptions } = useComponents();
   const [chat, format, colors, actions] = [useChat(), useFormat(), useColors(), useMessageActions(conv, message, root)];
   const [avatars, quotes, cards, views] = [useFeature("avatars"), useFeature("quotes"), useFeature("linkPreviews"), useFeature("photoViewer")];
   const [overlay, setOverlay] = useState<"menu" | number>(); // or the index of a photo
@@ -78,7 +80,9 @@ export function Message(props: MessageProps): ReactElement {
           {quotes && !!message.target && message.target !== root && !stored?.deleted && <Quoted conv={conv} seq={message.target} root={root} />}
           {files.map((file, i) => <File key={i} conv={conv} {...file} onOpen={photos.includes(file) ? open(photos.indexOf(file)) : undefined} />)}
           {stored?.deleted && <Label color="muted" style={styles.deleted}>{format.text("deleted")}</Label>}
-          {!!message.text && <Text conv={conv} message={message} />}
+          {!!message.text && <Text conv={conv} message={stored?.poll ? { ...stored, text: stored.poll.question } : message} />}
+          {stored?.poll && <Options conv={conv} message={stored} />}
+          {stored?.buttons && <Buttons conv={conv} message={stored} />}
           {cards && stored?.preview && <Card preview={stored.preview} />}
         </LongPressContext.Provider>
         {actions.reactions.length > 0 && <Counts conv={conv} reactions={actions.reactions} onToggle={(emoji) => attempt(actions.toggleReaction(emoji))} />}

@@ -8,6 +8,7 @@ import { ComposerContext } from "./composer-context.js";
 import { slowModeText } from "./composer-labels.js";
 import { useComponents } from "./config.js";
 import { IconButton } from "./icon-button.js";
+import { NewPoll } from "./lazy-controls.js";
 import { useName } from "./names.js";
 import { useChat, useConnection } from "./provider.js";
 import { useFormat } from "./settings.js";
@@ -75,7 +76,7 @@ function useFocusRequests(draft: Draft, field: RefObject<HTMLTextAreaElement | n
 }
 
 function Editor({ draft, composer, autoFocus }: { draft: Draft; composer: ComposerView; autoFocus?: boolean }): ReactElement {
-  const { Suggestions: List = Suggestions, ComposerContext: Context = ComposerContext } = useComponents();
+  const { Suggestions: List = Suggestions, ComposerContext: Context = ComposerContext, NewPoll: PollForm = NewPoll } = useComponents();
   const { Tray: Files = Tray, AttachButton: Attach = AttachButton, VoiceButton: Voice = VoiceButton } = useComponents();
   const { conv, root } = draft;
   const { text, suggestions, mention, editing } = composer;
@@ -83,6 +84,8 @@ function Editor({ draft, composer, autoFocus }: { draft: Draft; composer: Compos
   const touch = useSyncExternalStore(noChanges, isTouch, () => false);
   const field = useRef<HTMLTextAreaElement>(null);
   const [chosen, choose] = useState<string>(); // a key, so that the choice stays when the server adds results
+  const [asking, setAsking] = useState(false);
+  const ask = () => setAsking(true);
   const active = Math.max(0, suggestions.findIndex(({ key }) => key === chosen));
   const current = suggestions[active];
   useEffect(() => growWithText(field.current!), [text]);
@@ -122,6 +125,8 @@ function Editor({ draft, composer, autoFocus }: { draft: Draft; composer: Compos
         composer={{ ...composer, cancel: thenFocus(cancel), resolve: thenFocus(resolve), declinePreview: thenFocus(declinePreview) }} />
       {!editing && <Files conv={conv} root={root} />}
       {!editing && <Attach conv={conv} root={root} />}
+      {composer.canPoll && !editing && !text && <IconButton icon="poll" label={format.text("newPoll")} aria-haspopup="dialog" onClick={ask} />}
+      {asking && <PollForm conv={conv} root={root} onClose={() => setAsking(false)} />}
       <textarea className="chatnode-reset" ref={field} rows={1} dir={text ? "auto" : undefined} enterKeyHint={touch ? "enter" : "send"} value={text}
         autoFocus={autoFocus} aria-label={label} placeholder={composer.slowMs ? slowModeText(format, composer.slowMs) : label}
         aria-autocomplete="list" aria-controls={current && id} aria-activedescendant={current && `${id}-${active}`}

@@ -8,6 +8,7 @@ export type { ChatProviderProps, ConnectionProps, OptionalUserProps } from "./pr
 export { useAuthor, useConversationTitle, useName, useTypingText } from "./names.js";
 export { useBlocking, type Blocking } from "./use-blocking.js";
 export { useConversationActions, type ConversationActions } from "./use-conversation-actions.js";
+export { useControls, type Controls } from "./use-controls.js";
 export { useConversations, useInboxItem, type Conversations, type InboxItem } from "./use-conversations.js";
 export { useMembers, type MembersView } from "./use-members.js";
 export { useOpenThread, useUnreadTargets, type ThreadTarget, type UnreadTargets } from "./use-navigation.js";

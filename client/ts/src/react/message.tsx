@@ -10,6 +10,7 @@ import { Attachments } from "./attachment.js";
 import { Avatar } from "./avatar.js";
 import { useComponents } from "./config.js";
 import { IconButton } from "./icon-button.js";
+import { MessageButtons, PollOptions } from "./lazy-controls.js";
 import { LinkCard } from "./link-card.js";
 import { useMessageOverlay } from "./message-overlay.js";
 import { MessageText } from "./message-text.js";
@@ -119,18 +120,21 @@ function Author({ user, entry, hidden }: { user: string; entry: Noted | undefine
 }
 
 function Content({ conv, message }: Pick<MessageProps, "conv" | "message">): ReactElement {
-  const { MessageText: Text = MessageText } = useComponents();
+  const { MessageText: Text = MessageText, MessageButtons: Buttons = MessageButtons, PollOptions: Options = PollOptions } = useComponents();
   const format = useFormat();
   const marks = useMarks(conv, message);
   const stored = "seq" in message ? message : undefined;
   const entry: Noted | undefined = stored?.entry;
-  const text = message.text && <Text text={message.text} contentType={message.content_type} marks={marks} />;
+  const source = stored?.poll?.question ?? message.text;
+  const text = source && <Text text={source} contentType={message.content_type} marks={marks} />;
   return (
     <>
       <Attachments conv={conv} message={message} />
       {stored?.deleted && <p className="chatnode-deleted">{format.text("deleted")}</p>}
       {entry?.unreadable && <p className="chatnode-deleted">{format.text("encrypted")}</p>}
-      {isLong(message.text) ? <Collapsible initiallyOpen={!!message.more}>{text}</Collapsible> : text}
+      {isLong(source) ? <Collapsible initiallyOpen={!!message.more}>{text}</Collapsible> : text}
+      {stored?.poll && <Options conv={conv} message={stored} />}
+      {stored?.buttons && <Buttons conv={conv} message={stored} />}
     </>
   );
 }

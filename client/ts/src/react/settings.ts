@@ -32,6 +32,8 @@ export interface Features {
   linkPreviews?: boolean;
 
   mentions?: boolean;
+  /** The button that creates a poll. Existing polls are always shown. */
+  polls?: boolean;
   /** Once this has been false, the client keeps its drafts out of the storage. */
   drafts?: boolean;
 

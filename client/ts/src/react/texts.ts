@@ -2,6 +2,7 @@
 import { catalogOf, isRightToLeft, pluralRuleOf } from "./languages.js";
 import { commonTexts } from "./texts/common.js";
 import { composerTexts } from "./texts/composer.js";
+import { controlTexts } from "./texts/controls.js";
 import { mediaTexts } from "./texts/media.js";
 import { messageTexts } from "./texts/message.js";
 import type { Plural } from "./texts/plural.js";
@@ -9,7 +10,7 @@ import { shellTexts } from "./texts/shell.js";
 
 export type { Plural };
 
-const partTexts = { ...shellTexts, ...messageTexts, ...composerTexts, ...mediaTexts };
+const partTexts = { ...shellTexts, ...messageTexts, ...composerTexts, ...controlTexts, ...mediaTexts };
 
 /** The English texts of the components. Names in braces are placeholders. */
 export const defaultTexts = { ...(partTexts as Partial<typeof partTexts>), ...commonTexts };

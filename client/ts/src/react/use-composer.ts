@@ -1,5 +1,6 @@
 "use client";
 import { useEffect, useMemo, useState } from "react";
+import { addressCommand, begunCommand, botCommands, possibleBots } from "../compose/bot-commands.js";
 import { hideChannelLinks, restoreChannelLinks, type ChannelLinks } from "../compose/channel-links.js";
 import { syncDrafts } from "../compose/draft-sync.js";
 import type { Draft } from "../compose/draft.js";
@@ -14,11 +15,13 @@ import { structureOf } from "../message.js";
 import type { LinkPreview } from "../protocol.js";
 import type { TimelineMessage } from "../state/snapshot.js";
 import { repliesOf } from "../timeline.js";
+import { hasPolls } from "../messages/controls.js";
 import { useChat } from "./provider.js";
 import { useFeature } from "./settings.js";
 import { useDraft } from "./use-draft.js";
 import { useGuests } from "./use-guests.js";
-import { useAudience, useLookup, useMentionHints, useSuggestions, type Suggestion } from "./use-mentions.js";
+import { useGrants } from "./use-grants.js";
+import { commandSuggestions, useAudience, useLookup, useMentionHints, useSuggestions, type Suggestion } from "./use-mentions.js";
 import { usePermissions } from "./use-permissions.js";
 import { useThread, type TimelineView } from "./use-timeline.js";
 import { useTray } from "./use-tray.js";
@@ -73,6 +76,8 @@ export interface ComposerView {
   slowMs: number;
   canPost: boolean;
   canSend: boolean;
+  /** Whether to offer a new poll, which takes at least three members. */
+  canPoll?: boolean;
   /** Sends the text and the files of `useTray`, or saves the edit. Returns false if nothing was queued. */
   send(this: void): boolean;
   /** Why the last message could not be queued. It stays in the field. */
@@ -96,15 +101,20 @@ export function useComposer(conv: string, root = 0): ComposerView {
   const [timeline, may, { attachments }] = [useThread(conv, root), usePermissions(conv), useTray(conv, root)];
   const [mentions, previews, markdown] = [useFeature("mentions"), useFeature("linkPreviews"), useFeature("markdown")];
   const [typing, edits] = [useFeature("typing"), useFeature("edit")];
+  const polls = useFeature("polls");
+  const { has } = useGrants();
   const [input, setInput] = useState<Input>();
   const { typed, caret, sent, error } = input?.draft === draft ? input : ({} as Partial<Input>);
   // Deleted links are remembered until the field is empty, so that undo works.
   const links = useMemo((): ChannelLinks => new Map(), [draft, edit?.message.seq, !source, markdown]);
   const text = markdown ? hideChannelLinks(source, links) : source;
 
-  const audience = useAudience(conv, timeline, mentions && /[@＠]/.test(text || (sent?.text ?? "")));
-  const mention = mentions && typed === text && caret ? begunMention(text, caret) : undefined;
-  const suggestions = useSuggestions(audience, mention?.query, !edit && !root);
+  const audience = useAudience(conv, timeline, mentions && /[@＠]|^\s*[/／]/.test(text || (sent?.text ?? "")));
+  const commands = edit || !mentions ? [] : botCommands(possibleBots(conv, audience), audience.profile);
+  const command = typed === text && caret ? begunCommand(text, caret) : undefined;
+  const mention = command ?? (mentions && typed === text && caret ? begunMention(text, caret) : undefined);
+  const people = useSuggestions(audience, command ? undefined : mention?.query, !edit && !root);
+  const suggestions = command ? commandSuggestions(commands, command.query) : people;
   const hints = useMentionHints(audience, mentions && !suggestions.length ? { text, sent, edit, threadOnly: !!root } : { text: "" });
   const guests = useGuests(draft, timeline);
   const lookup = useMemo(() => previewLookup(chat), [chat]);
@@ -121,7 +131,7 @@ export function useComposer(conv: string, root = 0): ComposerView {
   // It reads the draft itself, because it may be called twice, or right after `setText`, without a render in between.
   const send = () => {
     if (!may.post || (draft.edit && (charactersLeft(draft.shown) ?? 0) < 0)) return false;
-    const message = { ...composeText(draft.shown, audience, !!root), preview: link() };
+    const message = { ...composeText(addressCommand(draft.shown, commands) ?? draft.shown, audience, !!root), preview: link() };
     if (!mentions) message.mentions = message.everyone = undefined;
     if (!markdown) message.content_type = undefined;
     if (draft.edit && message.text) void saveEdit(chat, draft, message);
@@ -144,7 +154,7 @@ export function useComposer(conv: string, root = 0): ComposerView {
     cancel: () => draft.cancel(),
     editLast() {
       const last = timeline.messages.filter(({ sender, deleted }) => sender === chat.user && !deleted).pop();
-      if (edits && may.reply && !timeline.hasNewer && last?.entry && !structureOf(last.entry).forward) draft.startEdit(last);
+      if (edits && may.reply && !timeline.hasNewer && last?.entry && !last.poll && !structureOf(last.entry).forward) draft.startEdit(last);
     },
     conflict: edit || !other ? undefined : hideChannelLinks(other.text),
     resolve: (keepBoth) => draft.resolve(keepBoth),
@@ -153,6 +163,7 @@ export function useComposer(conv: string, root = 0): ComposerView {
     charactersLeft: left,
     slowMs: (may.slowed && timeline.info?.slow_ms) || 0,
     canPost: may.post,
+    canPoll: polls && may.post && hasPolls(conv, has) && (timeline.info?.member_count ?? 0) > 2,
     canSend: may.post && (left ?? 0) >= 0 && (!!text.trim() || (!edit && attachments.length > 0)),
   };
 }

@@ -4,6 +4,7 @@ import { labelsFor, useNamed } from "./names.js";
 import { useEffect, useMemo, useReducer, useState, useSyncExternalStore } from "react";
 import { isCrowded } from "../state/membership.js";
 import { recentSenders, rosterOf, type Audience } from "../compose/audience.js";
+import type { BotCommand } from "../compose/bot-commands.js";
 import { groupHints, reachLookup, writingMaxAge } from "../compose/group-hints.js";
 import { membershipLookup, mentionHints, type MentionHint, type Writing } from "../compose/hints.js";
 import type { Lookup } from "../compose/lookup.js";
@@ -83,6 +84,12 @@ export function useSuggestions(audience: Audience, query: string | undefined, ev
     return { ...one, name, handle: handle === name || (name === labels.get(one.user) && isKey(handle, name)) ? "" : handle };
   });
 }
+
+/** Returns the completions of the name of a bot's command. */
+export const commandSuggestions = (commands: BotCommand[], query: string): Suggestion[] =>
+  commands.filter(({ name }) => name.startsWith(query)).map(({ bot, name, usage = "", about = "", text }) => (
+    { key: text, user: bot, text, typed: false, name: `/${name} ${usage}`.trim(), handle: about }
+  ));
 
 /** Returns the notes about the mentions in a text. */
 export function useMentionHints(audience: Audience, writing: Writing): MentionHint[] {

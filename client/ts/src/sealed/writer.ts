@@ -49,6 +49,7 @@ export class Writer {
   async message(message: Outgoing, stale: boolean): Promise<{ id: string }> {
     const { conv, id, target, only, forward, content_type, text, mentions, everyone, data, more } = message;
     if (data) throw dataRefusal();
+    if (message.buttons || message.click || message.poll) throw controlsRefusal();
     if (forward) throw new Refusal("invalid", "messages cannot be forwarded to an encrypted conversation: send the text as a new message");
     let attachments: SealedAttachment[] = message.attachments ?? [];
     const uploadsOf = () => attachments.flatMap(({ file, sealed_preview }) => (sealed_preview ? [file, sealed_preview.file] : [file]));
@@ -78,6 +79,7 @@ export class Writer {
   async change(type: "edit" | "erase" | "react", target: number, id: string, text = "", mentions?: string[], edit: Partial<Revision> = {}): Promise<Ack> {
     const { content_type, data, more } = edit;
     if (data) throw dataRefusal();
+    if (edit.buttons) throw controlsRefusal();
     const takesBack = type !== "edit" && !text;
     return this.withCurrentKey(async (again) => {
       const sealed = await this.seal(type === "erase" ? "redact" : type, target, id, { text, mentions, content_type }, again).catch((error) => {
@@ -211,6 +213,10 @@ export class Writer {
     if (type !== "message" || !this.of.log.direct) throw new Refusal("not_found", "the conversation does not exist, or you are not a member");
     await this.found({}).catch((error: ChatError) => (error.code === "exists" ? this.of.sync() : Promise.reject(error)));
   }
+}
+
+function controlsRefusal(): Refusal {
+  return new Refusal("forbidden", "an encrypted conversation cannot have buttons or polls, because they would not be encrypted");
 }
 
 function dataRefusal(): Refusal {

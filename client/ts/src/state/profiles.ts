@@ -181,6 +181,6 @@ export class Profiles extends Observable {
   }
 }
 
-function fieldsOf({ name, about, avatar, address, disabled, guest, bot, status, data }: KnownProfile = {}): KnownProfile {
-  return { name, about, avatar, address, disabled, guest, bot, status, data };
+function fieldsOf({ name, about, avatar, address, disabled, guest, bot, commands, status, data }: KnownProfile = {}): KnownProfile {
+  return { name, about, avatar, address, disabled, guest, bot, commands, status, data };
 }

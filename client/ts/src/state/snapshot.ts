@@ -1,8 +1,9 @@
 // The snapshots of timelines.
 import { contentOf, type Content } from "../content.js";
+import { buttonsOf, pollOf, type Poll } from "../controls.js";
 import type { ChatError } from "../errors.js";
 import { structureOf, writtenAt, type Outgoing } from "../message.js";
-import type { Attachment, Entry, FeedRow, Info, Receipt } from "../protocol.js";
+import type { Attachment, Button, Entry, FeedRow, Info, Receipt } from "../protocol.js";
 import { ownReactions } from "../reactions.js";
 import type { Noted } from "./entries.js";
 
@@ -30,6 +31,10 @@ export interface TimelineMessage extends Content {
   replies: number;
   /** The message is unfinished and has had no update for a minute. */
   interrupted: boolean;
+  /** The choices that the message offers now, if it has any. */
+  buttons?: Button[];
+  /** Set if the message is a poll. `text` then also has the options, and `reactions` also has the votes. */
+  poll?: Poll;
   /** The message as it was sent, unless it was deleted. */
   entry?: Entry;
 }
@@ -79,5 +84,8 @@ export function messageOf({ note, ...entry }: Noted): TimelineMessage {
   const { reactions = [], own, replies = 0 } = note ?? {};
   const mine = { own: own || undefined, ownReactions: ownReactions(note) };
   const sent = content.deleted ? { attachments: [] } : { attachments: structureOf(entry).attachments ?? [], entry };
-  return { seq, id, sender, time: writtenAt(entry), target, ...content, ...sent, reactions, ...mine, replies, interrupted: false };
+  const buttons = buttonsOf(entry, note);
+  const poll = pollOf(entry, note);
+  const controls = { ...(buttons.length > 0 && { buttons }), ...(poll && { poll }) };
+  return { seq, id, sender, time: writtenAt(entry), target, ...content, ...sent, ...controls, reactions, ...mine, replies, interrupted: false };
 }

@@ -337,6 +337,21 @@ export const texts = {
     "otherDraft": "Entwurf auf einem anderen Gerät",
     "addOtherDraft": "Hinzufügen",
     "unsentDraft": "Dein nicht gesendeter Text",
+    "choiceIsPublic": "Alle hier sehen deine Auswahl.",
+    "newPoll": "Umfrage erstellen",
+    "pollQuestion": "Frage",
+    "pollOption": "Antwort {number}",
+    "pollMultiple": "Mehrere Antworten erlauben",
+    "pollChooseOne": "Wähle eine Antwort",
+    "pollChooseAny": "Wähle eine oder mehrere Antworten",
+    "pollClosed": "Beendet",
+    "pollNotAnonymous": "Die Stimmen sind nicht anonym.",
+    "pollVotes": {
+        "one": "{count} Stimme",
+        "other": "{count} Stimmen"
+    },
+    "closePoll": "Umfrage beenden",
+    "closePollWarning": "Danach kann niemand mehr abstimmen, und die Umfrage lässt sich nicht wieder öffnen.",
     "dropHere": "Dateien hier ablegen",
     "originalQuality": "Originalqualität ({size})",
     "splitIntoMessages": {
@@ -441,6 +456,8 @@ export const texts = {
         "slow_mode": "Der langsame Modus ist aktiv. Warte, bevor du die nächste Nachricht sendest.",
         "rate_limited": "Zu viele Anfragen. Versuche es später erneut.",
         "camera_blocked": "Erlaube dieser App in den Einstellungen den Zugriff auf die Kamera.",
+        "button_gone": "Diese Auswahl ist nicht mehr verfügbar.",
+        "poll_closed": "Diese Umfrage ist beendet.",
         "rejected_by_app": "{text}"
     }
 };

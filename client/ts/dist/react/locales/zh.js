@@ -313,6 +313,20 @@ export const texts = {
     "otherDraft": "其他设备上的草稿",
     "addOtherDraft": "添加",
     "unsentDraft": "你未发送的文本",
+    "choiceIsPublic": "这里的所有人都能看到你的选择。",
+    "newPoll": "发起投票",
+    "pollQuestion": "问题",
+    "pollOption": "选项 {number}",
+    "pollMultiple": "允许多选",
+    "pollChooseOne": "单选",
+    "pollChooseAny": "可多选",
+    "pollClosed": "已结束",
+    "pollNotAnonymous": "此投票不匿名。",
+    "pollVotes": {
+        "other": "{count} 票"
+    },
+    "closePoll": "结束投票",
+    "closePollWarning": "结束后将无法再投票，也无法重新开启。",
     "dropHere": "将文件拖放到此处",
     "originalQuality": "原图（{size}）",
     "splitIntoMessages": {
@@ -409,6 +423,8 @@ export const texts = {
         "slow_mode": "慢速模式已开启。请稍后再发送消息。",
         "rate_limited": "请求过多。请稍后重试。",
         "camera_blocked": "请在设置中允许此应用使用相机。",
+        "button_gone": "此选项已不可用。",
+        "poll_closed": "此投票已结束。",
         "rejected_by_app": "{text}"
     }
 };

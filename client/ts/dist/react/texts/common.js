@@ -67,6 +67,8 @@ export const commonTexts = {
         slow_mode: "Slow mode is on. Wait before you send another message.",
         rate_limited: "Too many requests. Try again later.",
         camera_blocked: "Allow camera access for this app in the settings.",
+        button_gone: "This choice is no longer available.",
+        poll_closed: "This poll is closed.",
         rejected_by_app: "{text}",
     },
 };

@@ -414,6 +414,25 @@ export const texts: object = {
   "otherDraft": "مسودة على جهاز آخر",
   "addOtherDraft": "إضافة",
   "unsentDraft": "نصك غير المُرسل",
+  "choiceIsPublic": "يمكن لجميع من هنا رؤية اختيارك.",
+  "newPoll": "إنشاء استطلاع",
+  "pollQuestion": "السؤال",
+  "pollOption": "الخيار {number}",
+  "pollMultiple": "السماح بعدة إجابات",
+  "pollChooseOne": "اختر إجابة واحدة",
+  "pollChooseAny": "اختر إجابة أو أكثر",
+  "pollClosed": "مغلق",
+  "pollNotAnonymous": "التصويت ليس سريًا.",
+  "pollVotes": {
+    "zero": "لا أصوات",
+    "one": "صوت واحد",
+    "two": "صوتان",
+    "few": "{count} أصوات",
+    "many": "{count} صوتًا",
+    "other": "{count} صوت"
+  },
+  "closePoll": "إغلاق الاستطلاع",
+  "closePollWarning": "لن يتمكن أحد من التصويت بعد ذلك، ولا يمكن إعادة فتح الاستطلاع.",
   "dropHere": "أفلت الملفات هنا",
   "originalQuality": "الجودة الأصلية ({size})",
   "splitIntoMessages": {
@@ -534,6 +553,8 @@ export const texts: object = {
     "slow_mode": "الوضع البطيء مفعّل. انتظر قبل إرسال رسالة أخرى.",
     "rate_limited": "طلبات كثيرة جدًا. حاول مرة أخرى لاحقًا.",
     "camera_blocked": "اسمح لهذا التطبيق بالوصول إلى الكاميرا من الإعدادات.",
+    "button_gone": "لم يعد هذا الخيار متاحًا.",
+    "poll_closed": "هذا الاستطلاع مغلق.",
     "rejected_by_app": "{text}"
   }
 };

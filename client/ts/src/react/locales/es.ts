@@ -356,6 +356,22 @@ export const texts: object = {
   "otherDraft": "Borrador en otro dispositivo",
   "addOtherDraft": "Añadir",
   "unsentDraft": "Tu texto sin enviar",
+  "choiceIsPublic": "Todos aquí pueden ver tu elección.",
+  "newPoll": "Crear una encuesta",
+  "pollQuestion": "Pregunta",
+  "pollOption": "Opción {number}",
+  "pollMultiple": "Permitir varias respuestas",
+  "pollChooseOne": "Elige una",
+  "pollChooseAny": "Elige una o varias",
+  "pollClosed": "Cerrada",
+  "pollNotAnonymous": "Los votos no son anónimos.",
+  "pollVotes": {
+    "one": "{count} voto",
+    "many": "{count} votos",
+    "other": "{count} votos"
+  },
+  "closePoll": "Cerrar encuesta",
+  "closePollWarning": "Después nadie podrá votar y la encuesta no se podrá reabrir.",
   "dropHere": "Suelta los archivos aquí",
   "originalQuality": "Calidad original ({size})",
   "splitIntoMessages": {
@@ -462,6 +478,8 @@ export const texts: object = {
     "slow_mode": "El modo lento está activado. Espera antes de enviar otro mensaje.",
     "rate_limited": "Demasiadas solicitudes. Inténtalo de nuevo más tarde.",
     "camera_blocked": "Permite que esta app use la cámara en los ajustes.",
+    "button_gone": "Esta opción ya no está disponible.",
+    "poll_closed": "Esta encuesta está cerrada.",
     "rejected_by_app": "{text}"
   }
 };

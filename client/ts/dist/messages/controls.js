@@ -1,0 +1,36 @@
+import { clickButton } from "../controls.js";
+import { isPrivate } from "../message.js";
+import { perClient } from "../state/store.js";
+export const pollOptionsMax = 10;
+export const pollOptionLengthMax = 200;
+const repeatAfter = 2000; // ms
+const recentOf = /* @__PURE__ */ perClient(() => new Set());
+/**
+ * Clicks a button, unless a click on that message is still unsent or has only just been sent. Resolves to whether the click was stored. The
+ * outbox reports a failure.
+ */
+export async function pressButton(client, conv, seq, button) {
+    const recent = recentOf(client);
+    const key = `${conv} ${seq} ${button.value}`;
+    if (recent.has(key) || client.outbox().some((one) => one.click && one.state === "waiting" && one.conv === conv && one.target === seq))
+        return false;
+    recent.add(key);
+    setTimeout(() => recent.delete(key), repeatAfter);
+    return clickButton(client, conv, seq, button).then(() => true, () => false);
+}
+/** Votes for an option, or withdraws the user's vote for it. */
+export const toggleVote = (client, conv, seq, { reaction, own }) => own ? client.removeReaction(conv, seq, reaction) : client.addReaction(conv, seq, reaction);
+export const totalVotes = ({ options }) => options.reduce((sum, { votes }) => sum + votes, 0);
+/** Returns whether a conversation can have polls. */
+export const hasPolls = (conv, has) => has("polls") && !isPrivate(conv);
+/** Returns the fields that a form shows: those that the user has filled, and an empty one for the next option. */
+export function optionFields(typed) {
+    const last = typed.reduce((found, text, i) => (text ? i : found), 0);
+    return Array.from({ length: Math.min(last + 2, pollOptionsMax) }, (_, i) => typed[i] ?? "");
+}
+/** Returns the message for a filled form, or undefined if that lacks the question or a second option. Repeated options count once. */
+export function pollMessage(question, typed, multiple) {
+    const lines = typed.map((text) => text.replace(/\p{Bidi_C}/gu, "").replace(/[\s\p{Cc}]+/gu, " ").trim());
+    const options = [...new Set(lines)].filter(Boolean);
+    return question.trim() && options.length > 1 ? { text: question.trim(), poll: { options, multiple } } : undefined;
+}

@@ -1,0 +1,16 @@
+// The commands of bots. chat/command.go has the same rule for Go.
+import { structureOf } from "./message.js";
+import type { Command } from "./people.js";
+import type { Entry } from "./protocol.js";
+import type { Session } from "./session.js";
+
+/** Returns the command that a message such as "@deploybot /deploy staging" runs, if it does. */
+export function commandOf(message: Entry): { bot: string; name: string; text: string } | undefined {
+  const [, bot = "", name = "", text = ""] = /^@(\S+) +\/([a-z][a-z0-9_-]*)([ \t\n\f\r].*)?$/s.exec(message.text ?? "") ?? [];
+  return message.type === "message" && structureOf(message).mentions?.includes(bot) ? { bot, name, text: text.trim() } : undefined;
+}
+
+/** Replaces the commands that clients suggest for the caller, who must be a bot. Requires the server feature `bots`. */
+export async function setCommands(caller: Pick<Session, "http">, commands: Command[]): Promise<void> {
+  await caller.http("PUT", "/v1/profile/commands", { commands });
+}
