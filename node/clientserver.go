@@ -197,6 +197,7 @@ func (n *base) handler(
 	signIn.Email = n.mailer != nil // the page is rendered once, so it asks whether the feature level allows email
 	site, err := web.New(web.Site{
 		Cluster: n.cluster, Registration: n.cfg.Auth.registration(), SignIn: signIn, Peers: failover.Peers, Workspace: n.workspaceNamer(),
+		Embeds: pages.AllowsOrigin,
 	})
 	if err != nil {
 		return nil, err
@@ -208,7 +209,7 @@ func (n *base) handler(
 	return api.New(api.DefaultConfig(), api.Deps{
 		Clock: n.clock, CPU: n.cpu,
 		Backend: deps.Backend, Marks: deps.Marks, Follow: deps.Follow, Presence: n.present, Sharing: deps.Sharing, Registry: deps.Registry,
-		Sender: deps.Sender, Incoming: n.incomingWebhooks(deps), Tracer: n.tracer, Changes: n.changes.stream,
+		Sender: deps.Sender, Typing: deps.Typing, Incoming: n.incomingWebhooks(deps), Tracer: n.tracer, Changes: n.changes.stream,
 		Tails: deps.Tails, Verifier: n.verifier, Accounts: n.accounts, Origins: pages, Now: time.Now, Logger: n.log, Routes: routes,
 		PushKey: n.pushKey, Admit: port.Admit, Places: port.Stats().Max, Writes: deps.Writes, BadTokens: limits.badTokens,
 		EmailNotices: n.sendsEmailNotices(),

@@ -45,7 +45,7 @@ var appFiles = map[string]func() *file{
 func (p *Pages) fillWorkers() {
 	workers := []string{worker, privateWorker}
 	names := slices.DeleteFunc(slices.Sorted(maps.Keys(p.files)), func(name string) bool {
-		return slices.Contains(workers, name) || strings.Contains(name, "console")
+		return slices.Contains(workers, name) || strings.Contains(name, "console") || strings.HasPrefix(name, "js/embed/")
 	})
 	facts := strings.NewReplacer("{{version}}", p.version, "{{files}}", strings.Join(names, " "))
 	for _, name := range workers {

@@ -51,11 +51,15 @@ type Site struct {
 
 	// Workspace returns the workspace's current name, or "". It may be nil.
 	Workspace func() string
+
+	// Embeds reports whether a site may show the chat in a frame, given the host from which that is requested. It may be nil.
+	Embeds func(origin, host string) bool
 }
 
 // Paths returns the routes that [Pages] serves.
 func Paths() []string {
-	return slices.AppendSeq([]string{"/", "/" + worker, manifestPath, "/c/*", consolePath, consolePath + "/*", assets + "*"}, maps.Keys(appFiles))
+	paths := []string{"/", "/" + worker, manifestPath, "/c/*", consolePath, consolePath + "/*", loaderPath, framePath, assets + "*"}
+	return slices.AppendSeq(paths, maps.Keys(appFiles))
 }
 
 // Pages is the HTTP handler for the web client and the admin console. It is immutable after [New].
@@ -64,6 +68,7 @@ type Pages struct {
 	version       string
 	chat, console *file
 	private       *file // the chat page with preloads, served for URLs of encrypted conversations
+	frame         *file // the chat page for the script tag
 	files         map[string]*file
 }
 
@@ -77,6 +82,7 @@ func New(site Site) (*Pages, error) {
 	p.chat, p.console = p.page(chatPage, site), p.page(consolePage, site)
 	parts := strings.ReplaceAll(privateParts, assets, assets+p.version+"/")
 	p.private = newFile(chatPage, []byte(strings.Replace(string(p.chat.plain), "</head>", parts+"</head>", 1)))
+	p.frame = framePage(p.chat)
 	p.fillWorkers()
 	return p, nil
 }
@@ -112,6 +118,10 @@ func (p *Pages) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			p.files[privateWorker].serve(w, r)
 		case path == "/"+worker: // served at the root, because a service worker's path determines its scope
 			p.files[worker].serve(w, r)
+		case path == loaderPath:
+			p.serveLoader(w, r)
+		case path == framePath:
+			p.serveFrame(w, r)
 		case path == manifestPath:
 			p.site.manifest().serve(w, r)
 		case appFiles[path] != nil:

@@ -37,12 +37,16 @@ func NewGuard(rules Rules, loopback bool, log *slog.Logger) *Guard {
 // no browser sends no Origin, and is no page.
 func (g *Guard) Allows(r *http.Request) bool {
 	sent := r.Header["Origin"]
-	if len(sent) == 0 {
-		return true
-	}
-	reason := g.refusal(sent, r.Host)
+	return len(sent) == 0 || g.allows(sent, r.Host)
+}
+
+// AllowsOrigin is like [Guard.Allows] for a request to the given host that names its origin elsewhere than in the Origin header.
+func (g *Guard) AllowsOrigin(origin, host string) bool { return g.allows([]string{origin}, host) }
+
+func (g *Guard) allows(sent []string, host string) bool {
+	reason := g.refusal(sent, host)
 	if reason != "" {
-		g.report(sent[0], r.Host, reason)
+		g.report(sent[0], host, reason)
 	}
 	return reason == ""
 }

@@ -16,7 +16,7 @@ import (
 )
 
 var (
-	entries = []string{"sw.js", "sw-private.js", "js/app.js", "css/app.css", "css/lazy.css", "js/console/app.js", "css/console.css"}
+	entries = []string{"sw.js", "sw-private.js", "js/app.js", "js/embed/loader.js", "css/app.css", "css/lazy.css", "js/console/app.js", "css/console.css"}
 	copied  = []string{
 		"index.html", "console.html", "icon.svg", "icon-unread.svg",
 		"emoji.txt", "emoji/ar.txt", "emoji/de.txt", "emoji/es.txt", "emoji/zh.txt",

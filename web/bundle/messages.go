@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -20,6 +21,9 @@ var translateCall = regexp.MustCompile(`(?m)^\s*//.*|(?:^|[^\w.$]|\.\.\.)(?:t|ri
 
 // sectionCall matches a call of richSection, and captures the name of the section.
 var sectionCall = regexp.MustCompile(`\brichSection\("(\w+)"\)`)
+
+// allLanguagesCall matches a call of allLanguages, which the script tag uses because it loads no catalog. It captures the message ID.
+var allLanguagesCall = regexp.MustCompile(`\ballLanguages\("([\w.]+)"\)`)
 
 // serverPrefixes are the prefixes of the messages that Go code uses. Scripts may use them too.
 var serverPrefixes = []string{"language.", "mail.", "push."}
@@ -78,6 +82,15 @@ func (t *translator) inline(entry, source string) (string, error) {
 		}
 		literal, _ := json.Marshal(section) // cannot fail for strings
 		return "richSection(" + string(literal) + ")"
+	})
+	source = allLanguagesCall.ReplaceAllStringFunc(source, func(call string) string {
+		id, texts := allLanguagesCall.FindStringSubmatch(call)[1], make(map[string]string)
+		for tag, catalog := range t.catalogs {
+			texts[tag] = cmp.Or(catalog.Messages[id][""], t.catalogs[locales.Source].Messages[id][""])
+		}
+		t.used[entry][id] = true
+		literal, _ := json.Marshal(texts) // cannot fail for strings
+		return string(literal)
 	})
 	tags := slices.Sorted(maps.Keys(t.catalogs))
 	names := make([]string, len(tags))

@@ -16,7 +16,7 @@ import { SystemText } from "./messages/system-messages.js";
 import { followPush } from "./notifications/push.js";
 import { ProfileCards } from "./people/profile-cards.js";
 import { keepPageSoon, showBadge } from "./pwa/installable.js";
-import { messageLayout, suggestMessageLayout } from "./settings/appearance.js";
+import { embedded, messageLayout, suggestMessageLayout } from "./settings/appearance.js";
 import { keyName } from "./shell/keyboard.js";
 import { takeLink } from "./shell/links.js";
 import { here, placeOf, usePlace } from "./shell/place.js";
@@ -194,4 +194,4 @@ function App({ taken }) {
 }
 
 if (isPrivate(placeOf(here()).conv)) Encryption.load().catch(() => {}); // after a failure, its first use retries
-render(html`<${App} taken=${takeLink()} />`, document.body);
+render(html`<${embedded ? lazy(() => import("./embed/frame.js"), "Frame", "never") : App} taken=${takeLink()} />`, document.body);

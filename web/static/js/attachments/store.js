@@ -50,6 +50,7 @@ export class FileStore extends Observable {
 
   /** @param {boolean} doubted it is set again even if the token is the same: the user or another tab may have removed it */
   keepCookie(doubted = false) {
+    if (this.model.embedded) return void (this.cookie = false); // the cookie belongs to the web client, which may be signed in too
     if (doubted) this.#token = "";
     this.#setting ??= this.#setCookie().finally(() => (this.#setting = null));
     return this.#setting;
@@ -112,6 +113,7 @@ export class FileStore extends Observable {
     clearInterval(this.#timer);
     this.#closed.abort();
     await this.#setting;
+    if (this.model.embedded) return;
     await fetch(cookiePath, { method: "DELETE", keepalive: true }).catch(() => {}); // it ends with its token anyway
   }
 }

@@ -2,6 +2,7 @@
 import { mayInvite, maySetTopic } from "../../sdk/access.js";
 import { setStatus } from "../../sdk/availability.js";
 import { findChannels } from "../../sdk/channels.js";
+import { addressCommand, botCommands, possibleBots } from "../../sdk/compose/bot-commands.js";
 import { composeText } from "../../sdk/compose/outgoing.js";
 import { mutedForever } from "../../sdk/notify.js";
 import { findPeople } from "../../sdk/people.js";
@@ -14,6 +15,7 @@ import { getUserGroup } from "../../sdk/user-groups.js";
 import { join, queryMax } from "../channels/directory.js";
 import { indexOf } from "../channels/references.js";
 import { audienceIn } from "../composer/audience.js";
+import { offersPolls, PollDialog } from "../composer/poll-dialog.js";
 import { UserError } from "../i18n/error-text.js";
 import { t } from "../i18n/translate.js";
 import { dateAndTime } from "../lib/date-time.js";
@@ -34,6 +36,7 @@ import { parseReminder } from "./reminder-time.js";
  * @property {string} id is the same for each attempt
  * @property {(path: string) => void} go
  * @property {(text: string) => void} post sends a message with the draft's files and quote
+ * @property {(message: object) => void} onSend sends a message without the draft's files
  * @property {(dialog: Function, props?: object) => void} open
  * @property {(confirmation?: string) => void} done removes the command from the draft
  *
@@ -54,6 +57,7 @@ const Leave = lazy(() => import("../details/details-panel.js"), "Leave");
 const ShortcutsDialog = lazy(() => import("../shell/shortcuts-dialog.js"), "ShortcutsDialog");
 
 const invitedMax = 100;
+const profilesMax = 100; // per request
 
 /** Returns the action of a command that only opens a dialog. @param {Function} dialog @returns {Command["run"]} */
 const opens = (dialog) => ({ open, done }) => {
@@ -159,6 +163,15 @@ async function changeStatus({ model, rest, go, done }) {
   done(clears ? t("availability.statusCleared") : t("availability.statusSaved"));
 }
 
+/** @type {Command["run"]} */
+function createPoll({ rest, onSend, open, done }) {
+  const send = (/** @type {object} */ message) => {
+    onSend(message);
+    done();
+  };
+  open(PollDialog, { initial: rest, onSend: send });
+}
+
 /** @param {"idle" | "online"} state @param {string} confirmation @returns {Command["run"]} */
 const appears = (state, confirmation) => ({ model, done }) => {
   model.client.setPresence(state);
@@ -212,17 +225,38 @@ export const commands = {
   status: { about: t("commands.status"), usage: [t("commands.textUsage")], available: ({ model }) => model.has("availability"), run: changeStatus },
   away: { about: t("commands.away"), run: appears("idle", t("commands.nowAway")) },
   active: { about: t("commands.active"), run: appears("online", t("commands.nowActive")) },
+  poll: {
+    about: t("controls.newPoll"),
+    usage: [t("commands.textUsage")],
+    offline: true,
+    available: offersPolls,
+    run: createPoll,
+  },
   shrug: { about: t("commands.shrug"), usage: [t("commands.textUsage")], offline: true, run: ({ source, post }) => post(`${source} ¯\\_(ツ)_/¯`.trim()) },
   shortcuts: { about: t("shortcuts.title"), offline: true, run: opens(ShortcutsDialog) },
 };
 
-/** @param {Command} command @param {Place} place */
-export const isAvailable = (command, place) => !command.available || !!command.available(place);
+/** Another site's frame shows only one conversation, so it lacks the commands that lead elsewhere. @param {Command} command @param {Place} place */
+export const isAvailable = (command, place) => (!place.model.embedded || command === commands.poll) && (!command.available || !!command.available(place));
+
+/** Sends a command to the bot that has it, and returns whether there is one. @param {string} name @param {Place & Input} call */
+async function runBotCommand(name, { model, room, draft, post }) {
+  const { people } = model;
+  const users = possibleBots(room.id, audienceIn(model, room));
+  const unknown = users.filter((user) => !people.profile(user)).slice(0, profilesMax);
+  const found = unknown.length ? await profiles(model.session, unknown).catch(() => []) : []; // offline, the known bots must do
+  const all = botCommands(users, (user) => people.profile(user) ?? found.find((one) => one.user === user));
+  const text = addressCommand(draft.shown, all);
+  if (text) post(text);
+  else if (all.some((one) => one.name === name)) throw new UserError(t("commands.ambiguous", { command: `/${name}` }));
+  return !!text;
+}
 
 /** Runs a command, or rejects with the reason why it did not. @param {string} name @param {Place & Input} call */
 export async function runCommand(name, call) {
   const found = Object.entries(commands).find(([key, { alias }]) => name === key || name === alias)?.[1];
   const command = `/${name.slice(0, 40)}`;
+  if (!(found && isAvailable(found, call)) && (await runBotCommand(name, call))) return;
   if (!found) throw new UserError(t("commands.unknown", { command }));
   if (!found.offline && call.model.client.state.phase !== "online") throw new UserError(t("commands.offline", { command }));
   if (!isAvailable(found, call)) throw new UserError(t("commands.unavailable", { command }));

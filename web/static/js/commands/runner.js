@@ -12,6 +12,7 @@ import { runCommand } from "./commands.js";
  * @property {import("../../sdk/index.js").Draft} draft
  * @property {{source: string, name: string, rest: string}} attempt is a new object each time the user submits the text
  * @property {(text: string) => void} post
+ * @property {(message: object) => void} onSend
  * @property {unknown} children further ways to send the text as a message
  */
 
@@ -19,7 +20,7 @@ import { runCommand } from "./commands.js";
  * Runs a command and shows the outcome. The command stays in the draft until it has succeeded, and only a button posts it as a message.
  * @param {import("./commands.js").Place & Props} props
  */
-export function CommandRunner({ model, room, draft, attempt, post, children }) {
+export function CommandRunner({ model, room, draft, attempt, post, onSend, children }) {
   const { source, name, rest } = attempt;
   const [id] = useState(() => newID());
   const [{ status, failure }, setOutcome] = useState({});
@@ -35,7 +36,7 @@ export function CommandRunner({ model, room, draft, attempt, post, children }) {
     const waiting = { status: t("common.loading") };
     state.running = true;
     setOutcome(waiting);
-    await runCommand(name, { model, room, draft, id, rest: withoutChannelLinks(rest), source: rest, go, post, open, done }).then(
+    await runCommand(name, { model, room, draft, id, rest: withoutChannelLinks(rest), source: rest, go, post, onSend, open, done }).then(
       () => setOutcome((outcome) => (outcome === waiting ? {} : outcome)),
       (error) => setOutcome({ failure: errorText(error, (user) => model.people.name(user)) }),
     );

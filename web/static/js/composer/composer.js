@@ -25,6 +25,7 @@ const DraftPreview = lazy(() => import("./draft-preview.js"), "DraftPreview", "i
 const Formatting = lazy(() => import("./formatting.js"), "Formatting", "idle");
 const Hints = lazy(() => import("./hints.js"), "Hints", "idle");
 const Menu = lazy(() => import("../ui/menu.js"), "Menu", "idle");
+const PollButton = lazy(() => import("./poll-dialog.js"), "PollButton", "idle");
 const ScheduleButton = lazy(() => import("../scheduled/buttons.js"), "ScheduleButton", "idle");
 const Stacking = lazy(() => import("./stacking.js"), "Stacking", "idle");
 
@@ -96,7 +97,7 @@ export function Composer({ model, room, log = room.log, draft, label, placeholde
     <${Icon} name=${edit ? "check" : "send"} /></button>`;
   const editLast = () => {
     const last = log.newest?.entries.findLast((e) => isMessage(e) && e.sender === model.me && !isErased(e));
-    if (room.lively && last && !structureOf(last).forward) draft.startEdit(last);
+    if (room.lively && last && !structureOf(last).forward && !structureOf(last).poll) draft.startEdit(last);
   };
   const actions = { cancel: () => draft.cancel(), editLast, send };
   const onKeyDown = (event) => {
@@ -117,7 +118,7 @@ export function Composer({ model, room, log = room.log, draft, label, placeholde
     <${Hints} model=${model} room=${room} edit=${edit} text=${command ? "" : source} sent=${sent} threadOnly=${threadOnly} left=${left}
       suggesting=${suggesting} />
     ${attempt && html`<${CommandRunner} key=${attempt.source} model=${model} room=${room} draft=${draft} attempt=${attempt} post=${post}
-      onClose=${() => draw({})}>${schedule}<//>`}
+      onSend=${onSend} onClose=${() => draw({})}>${schedule}<//>`}
     <div class="box">
       ${!touch.matches && html`<${IconButton} icon="smile" label=${t("emoji.title")} expanded=${emoji} onClick=${() => setEmoji(!emoji)} />`}
       ${tray && html`<${Attachments} part="UploadTray" store=${model.files} tray=${tray} box=${box} />`}
@@ -126,7 +127,7 @@ export function Composer({ model, room, log = room.log, draft, label, placeholde
         placeholder=${room.slow ? t("composer.slowMode", { duration: spanName(room.slow) }) : placeholder}
         onInput=${onInput} onKeyDown=${onKeyDown} enterkeyhint=${touch.matches ? "enter" : "send"}></textarea>
       <${Formatting} box=${box} /><${Stacking} box=${box} empty=${!text} always=${stacked} />
-      ${!!sendable && !command && schedule}
+      ${sendable ? !command && schedule : !edit && html`<${PollButton} model=${model} room=${room} onSend=${onSend} />`}
       ${tray && !text && !sendable ? html`<${Attachments} part="Microphone" tray=${tray} onSend=${sendVoice}>${go}<//>` : go}
       ${emoji && html`<${Menu} label=${t("emoji.title")} verb="insert"
         onEmoji=${(sign) => replaceText(box.current, sign)} onClose=${() => setEmoji(false)} />`}</div>

@@ -26,7 +26,7 @@ const UnknownUserNotice = lazy(() => import("./unknown-user-notice.js"), "Unknow
 const noticesMax = 3; // that leave room for the text of an empty conversation
 
 // at is a reference, which gets the ways to move through the messages.
-export function Conversation({ model, room, go, tell, place, at, onClose }) {
+export function Conversation({ model, room, go, tell, place, at, onClose, Bar = Header }) {
   useChanges(room, model.people, model.status);
   const [opened, setOpened] = useState(false);
   const title = model.title(room);
@@ -59,7 +59,7 @@ export function Conversation({ model, room, go, tell, place, at, onClose }) {
   const locked = room.private && model.privacy?.locked;
   const timeline = { ...messages, elsewhere, label: t("conversation.messagesIn", { title }), start: place.seq ? { seq: place.seq } : room.start };
   return html`<section class="talk" aria-label=${title}>
-    <${Header} model=${model} room=${room} title=${title} open=${place.panel} panel=${panel} onBack=${onClose} />
+    <${Bar} model=${model} room=${room} title=${title} open=${place.panel} panel=${panel} onBack=${onClose} />
     <div class="stage">
       ${locked ? html`<${Encryption} part="Locked" model=${model} />` : !opened && html`<${Skeleton} />`}
       ${opened && !locked && !room.gone && html`<${Stage} model=${model} room=${room} at=${at} tell=${tell} timeline=${timeline} />`}

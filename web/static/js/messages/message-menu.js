@@ -48,13 +48,14 @@ function changesOf(item, { model, conversation: room, draft, openThread, openDia
 
 function actionsOf(item, common) {
   const { me, conversation: room, leave, failed } = common;
+  const { embedded } = common.model;
   return [
     ...(room.lively && item.seq && !isErased(item) ? changesOf(item, common) : []),
-    leave && !room.saved && !room.archived &&
+    leave && !embedded && !room.saved && !room.archived &&
       { icon: "dot", text: t("messages.markUnread"), key: "U", run: () => markUnread(common.model, room, item).then(leave, failed) },
-    item.sender !== me && { icon: "user", text: t("messages.viewProfile"), key: "I", run: () => showProfile(item.sender) },
+    item.sender !== me && !embedded && { icon: "user", text: t("messages.viewProfile"), key: "I", run: () => showProfile(item.sender) },
     !isErased(item) && { icon: "copy", text: t("messages.copyText"), key: "C", run: () => copy(textOf(item)) },
-    { icon: "link", text: t("common.copyLink"), key: "L", run: () => copy(location.origin + addressOf(room.id, item.seq)) },
+    !embedded && { icon: "link", text: t("common.copyLink"), key: "L", run: () => copy(location.origin + addressOf(room.id, item.seq)) },
   ].filter(Boolean);
 }
 

@@ -25,6 +25,7 @@ import { SystemText } from "./system-messages.js";
 import { keyOf } from "./unsent.js";
 
 const LinkCard = lazy(() => import("./link-preview.js"), "LinkCard", "idle");
+const Controls = lazy(() => import("./controls.js"), null, "idle");
 const MessageMenu = lazy(() => import("./message-menu.js"), "MessageMenu", "idle");
 const MessageToolbar = lazy(() => import("./message-menu.js"), "MessageToolbar", "idle");
 const Origin = lazy(() => import("./forward.js"), "Origin", "idle");
@@ -74,7 +75,8 @@ export function Message({ item, first, last, again, state, room }) {
   const toggle = (emoji) => room.react(item, emoji);
   const react = item.seq && room.writable && !erased && toggle;
   const preview = !erased && previewOf(item);
-  const copied = !erased && (item.forward ?? structureOf(item).forward); // of one that is on its way, and in the log
+  const { forward: copied = item.forward, poll, buttons } = erased ? {} : structureOf(item); // an unsent message has no metadata yet
+  const shownReactions = foldReactions(reactions ?? []).filter(({ text }) => !poll || !/\u20e3|🔟/u.test(text)); // without the votes
   const classes = {
     msg: true,
     flat,
@@ -90,7 +92,7 @@ export function Message({ item, first, last, again, state, room }) {
     textless: !text && files.length > 0,
     frameless: !flat && !text && files.length > 0 && files.every(isVisual), // the time overlays the image
     edited,
-    block: unfinished || preview?.url || (typeOf(item) === "text/markdown" && endsWithBlock(text)), // the time then stands below it
+    block: unfinished || poll || preview?.url || (typeOf(item) === "text/markdown" && endsWithBlock(text)), // the time then stands below it
     tall: !erased && isLong(text),
     wide: !erased && isWide(text),
     coded: !erased && typeOf(item) === "text/markdown" && text.includes("```"),
@@ -143,14 +145,16 @@ export function Message({ item, first, last, again, state, room }) {
         ${!flat && author}
         ${item.target > 0 && item.target !== room.thread && !again && !erased && html`<${Quote} seq=${item.target} room=${room} />`}
         ${copied && html`<${Origin} item=${item} room=${room} />`}
-        ${erased ? html`<p>${t("messages.deleted")}</p>` : html`<${Content} item=${item} room=${room} long=${classes.tall} />`}
+        ${erased ? html`<p>${t("messages.deleted")}</p>`
+          : html`<${poll ? Controls : Content} part="PollView" Content=${Content} item=${item} room=${room} long=${classes.tall} />`}
         ${preview?.url && html`<${LinkCard} item=${item} preview=${preview} room=${room} />`}
         ${!flat && meta}
         ${active && item.seq &&
           html`<${MessageToolbar} item=${item} menu=${menu} setMenu=${setMenu}
             react=${react} common=${room} />`}</div>
-      ${reactions?.length > 0 && html`<ul class="reactions" aria-label=${t("messages.reactions")}>
-        ${foldReactions(reactions).map((r) => reaction(r, isOwn(r.text), toggle, room, near && item))}</ul>`}
+      ${(item.note?.buttons ?? buttons)?.[0] && html`<${Controls} part="MessageButtons" item=${item} room=${room} />`}
+      ${shownReactions[0] && html`<ul class="reactions" aria-label=${t("messages.reactions")}>
+        ${shownReactions.map((r) => reaction(r, isOwn(r.text), toggle, room, near && item))}</ul>`}
       ${(replies > 0 || drafted) && room.openThread && html`<${Replies} item=${item} room=${room} drafted=${drafted} />`}
       ${delayed && html`<${SendDelay} item=${item} room=${room} />`}
       ${state === "failed" && html`<${SendFailure} item=${item} room=${room} />`}</div>

@@ -4,9 +4,12 @@ const key = "chatnode look";
 const standard = { theme: "system", density: "normal", messages: "", language: "", workspace: { name: "", logo: "" } };
 let usualMessages = "bubbles";
 
+/** Whether this page is the frame on another site, which takes its look from its address; see embed/frame.js. */
+export const embedded = location.pathname === "/embed";
+
 export function appearance() {
   try {
-    return { ...standard, ...JSON.parse(localStorage.getItem(key) ?? "{}") };
+    return { ...standard, ...(embedded ? Object.fromEntries(new URLSearchParams(location.search)) : JSON.parse(localStorage.getItem(key) ?? "{}")) };
   } catch {
     return standard; // nothing may be stored here, or it is not ours
   }

@@ -1,4 +1,6 @@
 // What a link brings behind its #, as docs/reference/http-api.md has it: /#ticket=…, #reset=…, #invite=…, #join=CONV/CODE, #refused=….
+import { embedded } from "../settings/appearance.js";
+
 const kinds = ["ticket", "refused", "reset", "invite", "join", "verify"];
 
 const partsOf = (hash) => hash.match(/^#(\w+)=([^&]+)(.*)/) ?? [];
@@ -30,7 +32,7 @@ export function navigate(address) {
 /** Follows a plain click on a link to a conversation of this site in this tab. @param {MouseEvent} event */
 export function openHere(event) {
   const { origin, pathname } = /** @type {HTMLAnchorElement} */ (event.currentTarget);
-  if (origin !== location.origin || !pathname.startsWith("/c/") || event.ctrlKey || event.metaKey || event.shiftKey) return;
+  if (embedded || origin !== location.origin || !pathname.startsWith("/c/") || event.ctrlKey || event.metaKey || event.shiftKey) return;
   event.preventDefault();
   navigate(pathname);
 }

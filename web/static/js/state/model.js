@@ -54,6 +54,8 @@ export class Model extends Observable {
   privacy; // once the code for private conversations is loaded
   /** @type {import("../emoji/custom.js").CustomEmoji | undefined} */
   emoji; // once the page is connected
+  /** @type {boolean | undefined} */
+  embedded; // see embed/model.js
   restored = false; // another one answers: the model is closed
   version = 0; // grows with every change but the activity in a conversation, drafts and presence
   hasChannels = false; // see list/layout.js

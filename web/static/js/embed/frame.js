@@ -1,0 +1,80 @@
+// What the script tag shows on another site: one conversation of the web client. loader.js creates the frame, and web/embed.go serves it.
+import { html, useEffect, useLayoutEffect, useRef, useState } from "../ui/view.js";
+import { Attachments } from "../attachments/attachment-list.js";
+import { Conversation } from "../conversation/conversation.js";
+import { t } from "../i18n/translate.js";
+import { clock } from "../lib/format.js";
+import { useChanges } from "../lib/observable.js";
+import { Skeleton } from "../list/conversation-list.js";
+import { placeOf } from "../shell/place.js";
+import { IconButton } from "../ui/icon-button.js";
+import { lazy, preloadAll } from "../ui/lazy.js";
+import { applyColor } from "./color.js";
+import { onHost, options, tellHost } from "./host.js";
+import { startModel } from "./model.js";
+
+const ThreadPanel = lazy(() => import("../conversation/thread-panel.js"), "ThreadPanel");
+
+const refusal = document.querySelector("meta[name=refusal]")?.getAttribute("content");
+const close = () => options.inline || tellHost("close");
+
+const Bar = () => html`<header class="bar brand"><h1 class="grow cut" dir="auto">${options.title || t("embed.title")}</h1>
+  ${!options.inline && html`<${IconButton} icon="close" label=${t("embed.close")} onClick=${close} />`}</header>`;
+
+/** @param {{children: unknown}} props */
+const Shell = ({ children }) => html`<main class="app inside embedded"><section class="talk"><${Bar} /><div class="stage">${children}</div></section></main>`;
+
+/** Tells the visitor that there is no chat, and the site's developer why. @param {{reason: string}} props */
+function Unavailable({ reason }) {
+  useEffect(() => tellHost("error", { message: reason }), [reason]);
+  return html`<${Shell}><div class="void" role="alert"><p>${t("embed.unavailable")}</p>
+    ${refusal ? html`<p class="soft" lang="en" dir="ltr">${refusal}</p>`
+      : html`<button class="btn" onClick=${() => location.reload()}>${t("common.retry")}</button>`}</div><//>`;
+}
+
+/** @param {{model: import("../state/model.js").Model, room: import("../state/room.js").Room, open: boolean}} props */
+function Chat({ model, room, open }) {
+  const [place, setPlace] = useState({});
+  const at = useRef();
+  useChanges(model, model.people, model.status, room.rowChanges);
+  const unread = room.row.unread + (room.row.threads ?? 0);
+  const label = open ? t("embed.close") : [t("embed.open"), unread && t("list.unreadCount", { count: unread })].filter(Boolean).join(", ");
+  useEffect(() => tellHost("status", { unread, label }), [unread, label]);
+  useEffect(() => model.show(open ? room : null), [open]);
+  useEffect(() => void (open && model.loaded && model.nodes.all.length > 1 && preloadAll()), [open, model.loaded]); // this node may fail
+  useEffect(() => void (model.restored && location.reload()), [model.restored]);
+  const { phase, error } = model.client.state;
+  if (phase === "stopped") return html`<${Unavailable} reason=${`the server has rejected the token: ${error?.message}`} />`;
+  if (!open) return null; // nothing counts as read
+  const go = (/** @type {string} */ address) => setPlace(placeOf(address));
+  const shared = { model, room, place, at, go, tell() {} };
+  const thread = place.panel === "thread";
+  return html`<main class=${thread ? "app inside embedded beside" : "app inside embedded"}>
+    <${Conversation} key=${room.turn} ...${shared} Bar=${Bar} />
+    ${thread && html`<${ThreadPanel} key=${place.of} ...${shared} onClose=${() => setPlace({})} />`}
+    ${model.files && html`<${Attachments} part="Overlay" ...${shared} />`}</main>`;
+}
+
+/** Escape closes the chat, unless a menu, a dialog or a thread takes it. @param {KeyboardEvent} event */
+function closeOnEscape(event) {
+  if (event.key !== "Escape" || event.isComposing || event.defaultPrevented || document.querySelector("dialog, .menu")) return;
+  const thread = /** @type {HTMLElement | null} */ (document.querySelector(".side .bar button"));
+  if (thread) thread.click();
+  else close();
+}
+
+export function Frame() {
+  const [{ started, failure = refusal }, setState] = useState({});
+  const [open, setOpen] = useState(false);
+  useLayoutEffect(() => {
+    document.title = options.title || t("embed.title");
+    document.documentElement.style.setProperty("--clock", String(clock(new Date(2000, 0, 1, 12)).length));
+    applyColor(options);
+    addEventListener("keydown", closeOnEscape);
+    onHost("open", (message) => setOpen(message.open));
+    tellHost("ready");
+    if (!refusal) startModel().then((result) => setState({ started: result }), (error) => setState({ failure: error.message }));
+  }, []);
+  if (failure) return html`<${Unavailable} reason=${failure} />`;
+  return started ? html`<${Chat} ...${started} open=${open} />` : html`<${Shell}><${Skeleton} /><//>`;
+}

@@ -1,0 +1,2 @@
+/** Returns a message in all languages, by language tag. web/bundle replaces the call with its result. */
+declare function allLanguages(id: string): Record<string, string>;
