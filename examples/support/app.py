@@ -1,0 +1,109 @@
+"""A shop's support desk: it serves the page, issues tokens, and runs an assistant with scripted answers."""
+import base64, hashlib, hmac, http.client, http.cookies, http.server, json, os, pathlib, secrets, threading, time, urllib.error, urllib.request, uuid
+from typing import Any
+from urllib.parse import parse_qs, quote, unquote, urlsplit
+
+NODES = os.environ.get("NODES", "http://127.0.0.1:7400").split(",")
+SECRET = os.environ["CHATNODE_AUTH_SECRET"].encode()
+HERE = pathlib.Path(__file__).parent
+ANSWERS = {"parcel": "Parcels leave us within two working days. You get a tracking link by email.", "/hours": "We answer from 9:00 to 17:00 on weekdays."}
+
+def token(user: str, **claims: Any) -> str:
+    def encode(data: bytes) -> str:
+        return base64.urlsafe_b64encode(data).decode().rstrip("=")
+    signed = ".".join(encode(json.dumps(part).encode()) for part in ({"alg": "HS256"}, {"sub": user, "exp": int(time.time()) + 600, **claims}))
+    return f"{signed}.{encode(hmac.digest(SECRET, signed.encode(), 'sha256'))}"
+
+def call(user: str, method: str, path: str, body: Any = None, key: str = "") -> Any:
+    """Sends a request as a user, and tries the nodes until one answers. All requests with the same key take effect once."""
+    once = uuid.uuid5(uuid.NAMESPACE_URL, key) if key else uuid.uuid4()
+    for attempt in range(120):
+        headers = {"Authorization": "Bearer " + token(user, scope="admin:app" if user == "shop" else ""), "Idempotency-Key": str(once)}
+        request = urllib.request.Request(f"{NODES[attempt % len(NODES)]}/v1{path}", body and json.dumps(body).encode(), headers, method=method)
+        try:
+            with urllib.request.urlopen(request, timeout=40) as response:
+                return json.loads(response.read() or "{}")
+        except urllib.error.HTTPError as error:
+            if error.code < 500 and error.code != 429:
+                raise
+        except (OSError, http.client.HTTPException):
+            pass  # that node is down
+        time.sleep(0.25)
+    raise ConnectionError("no node has answered")
+
+def assist(message: dict[str, Any]) -> None:
+    """Handles a visitor's message. Its requests have keys, so handling it again after a crash repeats nothing."""
+    ticket, key = f"/conversations/{message['conv']}", f"{message['conv']}/{message['seq']}/{message['time']}"
+    status = call("shop", "GET", ticket)["data"]["status"]
+    if status == "assistant" and message.get("click") == "person":
+        offer = call("shop", "GET", f"{ticket}/messages?after={message['target'] - 1}&limit=1&current=true")["messages"][0]
+        call("assistant", "PATCH", f"{ticket}/messages/{offer['seq']}", {"text": offer["text"], "buttons": []}, key + "/buttons")
+        call("assistant", "POST", f"{ticket}/messages", {"text": "A colleague will answer here."}, key)
+        call("shop", "POST", f"{ticket}/members", {"changes": [{"user": "sam", "role": "owner"}]}, key + "/add")
+        call("shop", "POST", f"{ticket}/members", {"changes": [{"user": "assistant", "role": "none"}]}, key + "/leave")
+        call("shop", "PATCH", ticket, {"data": {"status": "open"}}, key + "/open")
+    elif status == "assistant" and not message.get("click"):
+        call("assistant", "POST", f"{ticket}/typing")
+        words = next((answer for topic, answer in ANSWERS.items() if topic in message["text"].lower()), "I cannot help with that yet.").split()
+        reply = f"{ticket}/messages/" + str(call("assistant", "POST", f"{ticket}/messages", {"more": True}, key)["seq"])
+        for count in range(3, len(words), 3):
+            time.sleep(0.3)  # a language model would take its time here
+            call("assistant", "PATCH", reply, {"text": " ".join(words[:count]), "more": True}, f"{key}/{count}")
+        call("assistant", "PATCH", reply, {"text": " ".join(words), "buttons": [{"label": "Talk to a person", "value": "person"}]}, key + "/end")
+    elif status == "closed":
+        call("shop", "PATCH", ticket, {"data": {"status": "open"}}, key + "/open")
+
+def follow(saved: pathlib.Path) -> None:
+    while True:
+        page = call("shop", "POST", "/changes", {"cursor": saved.read_text(), "types": ["message"], "current": True, "wait": "30s"})
+        for message in page["messages"]:
+            try:
+                if message["sender"] == message["conv"]:  # only a visitor's ID is also that of the conversation
+                    assist(message)
+            except urllib.error.HTTPError as error:  # one ticket must not stop the others
+                print(message["conv"], error.read().decode())
+        saved.write_text(page["cursor"])
+
+def visit(secret: str, name: str) -> dict[str, str]:
+    user = "visitor-" + hashlib.sha256(secret.encode()).hexdigest()[:32]
+    call(user, "PUT", "/profile", {"name": name[:60].strip() or f"Visitor {user[-4:].upper()}"})
+    if not call(user, "GET", f"/feed?convs={user}")["rows"]:
+        members = [{"user": member, "role": "writer"} for member in (user, "assistant")]
+        call("shop", "POST", "/conversations", {"conv": user, "kind": "group", "policy": "all", "members": members, "data": {"status": "assistant"}})
+    return {"conv": user, "token": token(user, chatnode_can={"confined": ["read", "send"]})}
+
+class Shop(http.server.BaseHTTPRequestHandler):
+    def respond(self, body: str, cookie: str = "") -> None:
+        self.send_response(200)
+        self.send_header("Content-Type", {".js": "text/javascript", ".css": "text/css"}.get(os.path.splitext(self.path)[1], "text/html") + "; charset=utf-8")
+        if cookie:
+            self.send_header("Set-Cookie", f"{cookie}; Max-Age=2592000; HttpOnly; SameSite=Strict")
+        self.end_headers()
+        self.wfile.write(body.encode())
+
+    def do_GET(self) -> None:
+        url = urlsplit(self.path)
+        file = {"/": "index.html", "/agent": "agent.html", "/agent.js": "dist/agent.js", "/agent.css": "dist/agent.css"}.get(url.path)
+        if not file:
+            return self.send_error(404)
+        name = parse_qs(url.query).get("name")  # stands in for the shop's own sign-in
+        self.respond((HERE / file).read_text("utf-8").replace("http://127.0.0.1:7400", NODES[0]), f"name={quote(name[0])}" if name else "")
+
+    def do_POST(self) -> None:
+        if self.path in ("/token/sam", "/token/kim"):  # a real shop checks the agent's session first
+            return self.respond(token(self.path.removeprefix("/token/")))
+        cookies = {name: unquote(cookie.value) for name, cookie in http.cookies.SimpleCookie(self.headers["Cookie"] or "").items()}
+        secret = cookies.get("visitor") or secrets.token_hex(16)
+        self.respond(json.dumps(visit(secret, cookies.get("name", ""))), f"visitor={quote(secret)}")
+
+if __name__ == "__main__":
+    for user, name in {"assistant": "Assistant", "shop": "Teapot Market", "sam": "Sam", "kim": "Kim"}.items():
+        call(user, "PUT", "/profile", {"name": name})
+    call("assistant", "PUT", "/profile/commands", {"commands": [{"name": "hours", "about": "When people answer"}]})
+    cursor = HERE / "cursor.txt"
+    if not cursor.exists():
+        cursor.write_text(call("shop", "POST", "/changes")["cursor"])
+    server = http.server.ThreadingHTTPServer(("127.0.0.1", int(os.environ.get("PORT", "3000"))), Shop)
+    threading.Thread(target=server.serve_forever, daemon=True).start()
+    print(f"Open http://localhost:{server.server_port}", flush=True)
+    follow(cursor)
