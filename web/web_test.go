@@ -121,8 +121,7 @@ func TestPageSaysWhoMayRegister(t *testing.T) {
 	}
 }
 
-// TestBudget: code and styles that the client needs to show a conversation come in 62 KB, compressed,
-// those of the console in 80. What is loaded when it is first used does not count.
+// TestBudget limits the compressed size of the code and styles that each page needs at first. What is loaded on demand does not count.
 func TestBudget(t *testing.T) {
 	p := pages(t)
 	for path, budget := range map[string]int{"/": 90_000, consolePath: 80_000} {

@@ -1,5 +1,5 @@
 """A shop's support desk: it serves the page, issues tokens, and runs an assistant with scripted answers."""
-import base64, hashlib, hmac, http.client, http.cookies, http.server, json, os, pathlib, secrets, threading, time, urllib.error, urllib.request, uuid
+import base64, hashlib, hmac, http.client, http.server, json, os, pathlib, secrets, threading, time, urllib.error, urllib.request, uuid
 from typing import Any
 from urllib.parse import parse_qs, quote, unquote, urlsplit
 
@@ -92,7 +92,7 @@ class Shop(http.server.BaseHTTPRequestHandler):
     def do_POST(self) -> None:
         if self.path in ("/token/sam", "/token/kim"):  # a real shop checks the agent's session first
             return self.respond(token(self.path.removeprefix("/token/")))
-        cookies = {name: unquote(cookie.value) for name, cookie in http.cookies.SimpleCookie(self.headers["Cookie"] or "").items()}
+        cookies = {name.strip(): unquote(value) for name, _, value in (pair.partition("=") for pair in self.headers.get("Cookie", "").split(";"))}
         secret = cookies.get("visitor") or secrets.token_hex(16)
         self.respond(json.dumps(visit(secret, cookies.get("name", ""))), f"visitor={quote(secret)}")
 

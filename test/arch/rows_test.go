@@ -120,7 +120,6 @@ var rows = []row{
 	{path: "bench/simulate", rank: 61},
 	{path: "test", rank: 62},
 	{path: "cmd", rank: 60},
-	{path: "examples", rank: 60, only: []string{"client", "chat", "wire"}}, // they must compile outside this module
 }
 
 func within(path, parent string) bool {

@@ -223,8 +223,8 @@ func TestPythonClientAfterExpiryAndRestore(t *testing.T) {
 func TestPythonClientTypes(t *testing.T) {
 	t.Parallel()
 	python(t, "websockets")
-	out, err := exec.CommandContext(t.Context(), python(t, "mypy"), "-m", "mypy", "--strict", "--cache-dir", os.DevNull, pythonExample).CombinedOutput()
-	if err != nil {
+	args := []string{"-m", "mypy", "--strict", "--cache-dir", os.DevNull, pythonExample, "../../../examples/support/app.py"}
+	if out, err := exec.CommandContext(t.Context(), python(t, "mypy"), args...).CombinedOutput(); err != nil {
 		t.Errorf("mypy: %v\n%s", err, out)
 	}
 }

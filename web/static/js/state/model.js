@@ -14,7 +14,6 @@ import { Observable } from "../lib/observable.js";
 import { onTabMessage } from "../lib/tabs.js";
 import { loadLayout, noteChannels } from "../list/layout.js";
 import { appearance } from "../settings/appearance.js";
-import { migrateCache } from "./old-cache.js";
 import { People } from "./people.js";
 import { Room } from "./room.js";
 
@@ -117,7 +116,7 @@ export class Model extends Observable {
     this.#stopDrafts = draftsOf(this.client).subscribe(() => (this.open ? this.open.changed() : super.changed()));
     const { client, cache } = this;
     const briefly = (reading) => withTimeout(reading, storageWithin, "the storage").catch(() => {});
-    await briefly(migrateCache(this.storage));
+    await briefly(this.storage.get("feed").then((old) => old && import("./old-cache.js").then(({ migrateCache }) => migrateCache(this.storage))));
     client.on("state", () => this.#checkCluster());
     client.on("current", () => this.#caughtUp());
     const started = cache.get("groups").then((/** @type {any} */ groups) => {
