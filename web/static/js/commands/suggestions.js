@@ -1,5 +1,5 @@
 import { html } from "../ui/view.js";
-import { begunCommand as begunName, botCommands, possibleBots } from "../../sdk/compose/bot-commands.js";
+import { addressCommand, begunCommand as begunName, botCommands, possibleBots } from "../../sdk/compose/bot-commands.js";
 import { audienceIn } from "../composer/audience.js";
 import { t } from "../i18n/translate.js";
 import { commands, isAvailable } from "./commands.js";
@@ -31,7 +31,8 @@ export function suggestCommands(query, place) {
   const known = botCommands(possibleBots(room.id, audienceIn(model, room)), (user) => model.people.need(user));
   const ofBots = known.filter(({ name }) => name.startsWith(query)).map(({ bot, name, usage, about, text }) => {
     const description = [model.people.name(bot), about].filter(Boolean).map((part) => html`<bdi>${part}</bdi> · `);
-    return { key: text, text, view: () => viewOf(name, [usage], [description, t("commands.sentToAll")]) };
+    const typed = name === query && !!addressCommand(`/${name}`, known); // unless several bots have it
+    return { key: text, text, typed, view: () => viewOf(name, [usage], [description, t("commands.sentToAll")]) };
   });
   const builtIn = Object.entries(commands).flatMap(([key, command]) => {
     const name = [key, command.alias].find((one) => one?.startsWith(query));

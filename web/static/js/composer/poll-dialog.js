@@ -14,7 +14,7 @@ export const offersPolls = ({ model, room }) => hasPolls(room.id, (feature) => m
 export function PollButton(props) {
   const [open, setOpen] = useState(false);
   if (!offersPolls(props) || props.model.embedded || !(props.room.size > 2)) return null;
-  return html`<${IconButton} icon="list" label=${t("controls.newPoll")} aria-haspopup="dialog" onClick=${() => setOpen(true)} />
+  return html`<${IconButton} icon="poll" label=${t("controls.newPoll")} aria-haspopup="dialog" onClick=${() => setOpen(true)} />
     ${open && html`<${PollDialog} onSend=${props.onSend} onClose=${() => setOpen(false)} />`}`;
 }
 

@@ -115,7 +115,7 @@
       if (open && !inline) stored("localStorage", String(Date.now()));
       if (!inline) stored("sessionStorage", open ? "open" : "");
       render();
-      post({ type: "open", open });
+      if (button.className) post({ type: "open", open }); // otherwise the frame asks when it is ready
       if (focus) (open ? frame : button)?.focus();
     };
     const reset = () => {

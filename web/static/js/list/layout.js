@@ -28,7 +28,7 @@ export async function loadLayout(model) {
   const [sidebar, channels] = await Promise.all([storage.get("sidebar"), storage.get("channels")]);
   model.sidebar = sidebar ?? model.sidebar;
   model.hasChannels ||= !!channels;
-  if ((sidebar && channels !== undefined) || !navigator.onLine) return;
+  if ((sidebar && channels !== undefined) || model.embedded || !navigator.onLine) return;
   const get = (path) => withTimeout(session.http("GET", path), answerWithin, path).catch(() => {}); // guests have no directory
   const [user, directory] = await Promise.all([get("/v1/settings"), get("/v1/channels?limit=1")]);
   if (!user) return;

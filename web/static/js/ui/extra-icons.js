@@ -37,5 +37,6 @@ Object.assign(paths, {
   grid: "M4 4h5v5H4zM11 4h5v5h-5zM4 11h5v5H4zM11 11h5v5h-5z",
   list: "M4 5.5h12M4 10h12M4 14.5h8",
   none: "", // keeps the place of an icon
+  poll: "M5 16v-5M10 16V4M15 16V8",
   plus: "M10 4v12M4 10h12",
 });

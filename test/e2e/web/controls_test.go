@@ -1,0 +1,56 @@
+//go:build e2e
+
+package web
+
+import (
+	"testing"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/client"
+)
+
+// TestControls presses a message's buttons, and takes a poll from its creation to its end.
+func TestControls(t *testing.T) {
+	t.Parallel()
+	c, _, ann := withAnn(t)
+	bob := program(t, c, "bob")
+	defer func() { _ = bob.Close() }()
+	w := writer{ann, c, bob, "tea"}
+	w.must(bob.Create(t.Context(), client.Conversation{
+		Conv: w.conv, Kind: chat.Group, Title: "Tea time", Members: []chat.Change{{User: "ann", Role: chat.Writer}, {User: "dan", Role: chat.Writer}},
+	}))
+	offer := sendAs(t, bob, client.Message{Conv: w.conv, Text: "Order more tea?", Buttons: []chat.Button{
+		{Label: "Order <b>two</b> kilograms", Value: "yes", Style: "primary"}, {Label: "Cancel", Value: "no", Style: "danger"},
+	}})
+	w.load("")
+	call[bool](ann, "press", ".choices button", "Order <b>two</b> kilograms")
+	call[string](ann, "says", ".replies", "1 reply")
+	w.expects(".talk .msg", "e.dataset.seq", "2") // the click stays in the thread
+
+	w.submits(talkBox, "/poll Which tea?")
+	call[bool](ann, "fill", "#poll-option-0", "Green")
+	call[bool](ann, "fill", "#poll-option-1", "Black")
+	accessible(ann)
+	call[bool](ann, "press", "dialog button", "Send")
+	call[bool](ann, "press", ".option", "Green")
+	votes := func(want string) {
+		t.Helper()
+		w.expects(".option", `e.querySelector("b").textContent + " " + e.ariaPressed`, want)
+	}
+	votes("1 true|0 false")
+	w.must(bob.Vote(t.Context(), w.conv, offer+2, 1))
+	call[bool](ann, "press", ".option", "Black")
+	votes("0 false|2 true")
+	w.expects(".reactions", "e.textContent", "")
+	accessible(ann)
+	w.shots("controls")
+	call[bool](ann, "press", ".poll button", "Close poll")
+	call[bool](ann, "press", "dialog button", "Close poll")
+	call[string](ann, "says", ".poll", "Closed · 2 votes")
+
+	w.load("")
+	votes("0 false|2 true")
+	w.expects(".option", "e.ariaDisabled", "true|true")
+	w.becomes(chat.Reader)
+	call[bool](ann, "gone", ".choices")
+}

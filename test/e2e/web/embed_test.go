@@ -1,0 +1,156 @@
+//go:build e2e
+
+package web
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/client"
+	"github.com/chatnode/chatnode/test/e2e/browsertest"
+	"github.com/chatnode/chatnode/test/e2e/clustertest"
+)
+
+// inWidget starts an expression for an element that the script tag has added.
+const inWidget = `document.querySelector("chatnode-chat")?.shadowRoot.querySelector`
+
+func (p *person) launcherSays(label string) {
+	p.t.Helper()
+	run[bool](p, fmt.Sprintf(`person.until(() => %s("button").ariaLabel.startsWith(%q))`, inWidget, label))
+}
+
+// openChat presses the launcher with the keyboard, and returns the same person inside the frame.
+func (p *person) openChat() *person {
+	p.t.Helper()
+	run[any](p, `person.until(() => `+inWidget+`("button")).then((button) => button.focus()).then(() => driver.key("Enter"))`)
+	return p.chatFrame()
+}
+
+// chatFrame returns the same person inside the script tag's frame, which runs in another process because it belongs to another site.
+func (p *person) chatFrame() *person {
+	p.t.Helper()
+	run[bool](p, `person.until(() => !!`+inWidget+`("button.ready"))`)
+	address := run[string](p, inWidget+`("iframe").src`)
+	frame := &person{t: p.t, window: p.window}
+	clustertest.Until(p.t, "the browser lists the frame", func() error {
+		targets, err := chromedp.Targets(p.ctx)
+		for _, target := range targets {
+			if target.Type == "iframe" && target.URL == address {
+				frame.ctx, frame.close = browsertest.NewTab(p.ctx, p.t, chromedp.WithTargetID(target.TargetID), chromedp.WithDetachOnCancel())
+				return nil
+			}
+		}
+		return errors.Join(err, errors.New("not yet"))
+	})
+	frame.attach()
+	return frame
+}
+
+// accessibleFrame runs axe inside the frame, whose size and theme come from the site.
+func accessibleFrame(frame *person) {
+	frame.t.Helper()
+	run[any](frame, axe(frame.t)+";0")
+	if found := call[[]string](frame, "violations"); len(found) > 0 {
+		frame.t.Errorf("the frame:\n%s", strings.Join(found, "\n"))
+	}
+}
+
+// embeddingSite is a site with a strict Content Security Policy and the script tag, on which the user bob is signed in.
+type embeddingSite struct {
+	*clustertest.Cluster
+
+	url    string
+	tokens atomic.Int64 // issued so far
+}
+
+func startEmbeddingSite(t *testing.T) *embeddingSite {
+	t.Helper()
+	mux := http.NewServeMux()
+	server := httptest.NewServer(mux)
+	t.Cleanup(server.Close)
+	s := &embeddingSite{url: strings.Replace(server.URL, "127.0.0.1", "localhost", 1)}
+	s.Cluster = clustertest.Start(t, clustertest.Config{Groups: 1, Args: []string{"--auth-registration", "open", "--origins", s.url}})
+	node, token := s.Nodes[0].URL(), s.Token(t, "bob")
+	mux.HandleFunc("POST /session", func(w http.ResponseWriter, _ *http.Request) {
+		s.tokens.Add(1)
+		_ = json.NewEncoder(w).Encode(map[string]string{"token": token, "conv": "help"})
+	})
+	for path, page := range map[string][2]string{
+		"/{$}":    {`lang="en"`, ""},
+		"/inline": {`lang="ar" dir="rtl"`, `data-target="main" data-theme="dark" data-color="gold"`},
+	} {
+		mux.HandleFunc("GET "+path, func(w http.ResponseWriter, _ *http.Request) {
+			w.Header().Set("Content-Security-Policy", fmt.Sprintf("default-src 'self' data:; script-src %s; frame-src %[1]s; style-src-attr 'unsafe-inline'", node))
+			_, _ = fmt.Fprintf(w, `<!doctype html><html %s><title>Shop</title><meta name="viewport" content="width=device-width"><link rel="icon" href="data:,">
+				<main style="height: 500px"></main><script src="%s/embed.js" data-session="/session" %s></script>`, page[0], node, page[1])
+		})
+	}
+	return s
+}
+
+func TestScriptTag(t *testing.T) {
+	t.Parallel()
+	browser, s := fullChromium(t), startEmbeddingSite(t)
+	node, dan := s.Nodes[0].URL(), program(t, s.Cluster, "dan")
+	defer func() { _ = dan.Close() }()
+	_, err := dan.Create(t.Context(), client.Conversation{Conv: "help", Kind: chat.Group, Members: []chat.Change{{User: "bob", Role: chat.Writer}}})
+	noError(t, err)
+	ann := open(browser, t, node+"/", laptop()) // the web client, in the same browser
+	call[bool](ann, "register", "ann")
+	page := ann.tab(s.url + "/")
+
+	page.launcherSays("Open chat")
+	if loaded := call[[]string](page, "loaded"); len(loaded) != 1 || s.tokens.Load() != 0 {
+		t.Errorf("before the chat is opened, the page has loaded %q and %d tokens", loaded, s.tokens.Load())
+	}
+	bob := page.openChat()
+	call[bool](bob, "write", "Is anyone there?")
+	call[string](bob, "says", ".mine", "Is anyone there?")
+	if cookie := run[string](bob, `document.cookie = "a=b; SameSite=None; Secure"; document.cookie`); cookie != "" || s.tokens.Load() != 1 {
+		t.Errorf("the frame has the cookies %q and has asked for %d tokens, want blocked cookies and one token", cookie, s.tokens.Load())
+	}
+	accessibleFrame(bob)
+	call[bool](bob, "fill", talkBox, "A draft")
+	call[bool](bob, "key", talkBox, "Escape")
+	page.launcherSays("Open chat")
+	sendAs(t, dan, client.Message{Conv: "help", Text: "Yes, how can I help?"})
+	page.launcherSays("Open chat, 1 unread")
+
+	page.resize(phone())
+	page.reload()
+	page.launcherSays("Open chat, 1 unread")
+	bob = page.openChat()
+	call[string](bob, "says", ".msg", "how can I help?")
+	call[string](bob, "holds", "A draft")
+	if size := run[string](bob, "`${innerWidth}x${innerHeight}`"); size != "360x740" {
+		t.Errorf("the frame's size on a phone is %s", size)
+	}
+	page.shot("script-tag phone")
+
+	page.visit(s.url + "/inline")
+	bob = page.chatFrame()
+	call[string](bob, "says", `[lang="ar"][dir="rtl"] .msg`, "how can I help?")
+	accessibleFrame(bob)
+	page.shot("script-tag inline")
+
+	page.visit(strings.Replace(s.url, "localhost", "other.localhost", 1) + "/")
+	refused := page.openChat()
+	call[string](refused, "says", "[role=alert]", "may not show this chat. An operator can add it to the origins setting")
+	accessibleFrame(refused)
+	page.shot("script-tag refused")
+
+	ann.reload()
+	call[string](ann, "says", ".list", "ann")
+	if text := run[string](ann, "document.body.textContent"); strings.Contains(text, "how can I help?") {
+		t.Errorf("the web client shows the site's conversation: %s", text)
+	}
+}

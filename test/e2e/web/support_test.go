@@ -1,0 +1,147 @@
+//go:build e2e
+
+package web
+
+import (
+	"bufio"
+	"encoding/json"
+	"fmt"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/chatnode/chatnode/internal/testkit/require"
+	"github.com/chatnode/chatnode/test/e2e/clustertest"
+)
+
+// copySupportExample returns a directory that stands for the repository after `chatnode dev` has run, and the README's commands for the shop.
+func copySupportExample(t *testing.T) (dir, commands string) {
+	t.Helper()
+	dir, example := t.TempDir(), filepath.Join(repository, "examples", "support")
+	files := map[string]string{"data/dev/auth.secret": clustertest.Secret}
+	for _, name := range []string{".npmrc", "package.json", "app.py", "index.html", "agent.html", "agent.jsx"} {
+		files["examples/support/"+name] = readText(t, filepath.Join(example, name))
+	}
+	for name, content := range files {
+		noError(t, os.MkdirAll(filepath.Dir(filepath.Join(dir, name)), 0o700))
+		noError(t, os.WriteFile(filepath.Join(dir, name), []byte(content), 0o600))
+	}
+	sdk, err := filepath.Abs(filepath.Join(repository, "client"))
+	noError(t, err)
+	noError(t, os.Symlink(sdk, filepath.Join(dir, "client")))
+	commands, _, _ = strings.Cut(strings.Split(readText(t, filepath.Join(example, "README.md")), "```sh\n")[2], "```")
+	return dir, commands
+}
+
+// startShop runs commands that end with the example's server, and waits until that listens.
+func startShop(t *testing.T, dir, commands string, env []string) (kill func()) {
+	t.Helper()
+	cmd := exec.CommandContext(t.Context(), "bash", "-ec", strings.Replace(commands, "python3 app.py", "exec python3 app.py", 1))
+	cmd.Dir, cmd.Stderr, cmd.Env, cmd.WaitDelay = dir, t.Output(), append(os.Environ(), env...), 5*time.Second
+	stdout, err := cmd.StdoutPipe()
+	noError(t, err)
+	noError(t, cmd.Start())
+	kill = func() { _, _ = cmd.Process.Kill(), cmd.Wait() }
+	t.Cleanup(kill)
+	defer time.AfterFunc(2*clustertest.Patience, func() { _, _ = cmd.Process.Kill(), stdout.Close() }).Stop()
+	for lines := bufio.NewScanner(stdout); lines.Scan(); {
+		if strings.HasPrefix(lines.Text(), "Open http") {
+			return kill
+		}
+	}
+	t.Fatalf("the shop did not start: %v", cmd.Wait())
+	return nil
+}
+
+// TestSupportExample follows the example's README, and kills the leader and the assistant in the middle of an answer.
+func TestSupportExample(t *testing.T) {
+	t.Parallel()
+	for _, tool := range []string{"bash", "npm", "python3"} {
+		require.Program(t, tool)
+	}
+	browser := fullChromium(t)
+	_, port, _ := net.SplitHostPort(clustertest.Addr(t))
+	site := "http://localhost:" + port
+	c := clustertest.Start(t, clustertest.Config{Nodes: 3, Groups: 1, Args: []string{"--origins", site}})
+	leader, bin := c.Leader(t, 1), t.TempDir()
+	nodes := []string{leader.URL()} // the first one also serves the chat
+	for _, n := range slices.DeleteFunc(slices.Clone(c.Nodes), func(n *clustertest.Node) bool { return n == leader }) {
+		nodes = append(nodes, n.URL())
+	}
+	noError(t, os.Symlink(clustertest.Binary(t), filepath.Join(bin, "chatnode")))
+	env := []string{
+		"PATH=" + bin + ":" + os.Getenv("PATH"), "NODES=" + strings.Join(nodes, ","), "PORT=" + port,
+		"npm_config_prefer_offline=true", "npm_config_audit=false",
+	}
+	dir, commands := copySupportExample(t)
+	killShop := startShop(t, dir, strings.ReplaceAll(commands, "--data-dir data/dev", "--auth-secret-file data/dev/auth.secret --addr "+leader.Client), env)
+
+	page := open(browser, t, site+"/?name=Ann", laptop())
+	ann := page.openChat()
+	call[bool](ann, "write", "Where is my parcel?")
+	call[string](ann, "says", ".msg .name", "Bot")
+	leader.Kill(t)
+	killShop()
+	call[bool](ann, "write", "/hours")
+	startShop(t, filepath.Join(dir, "examples/support"), "python3 app.py", append(env, "CHATNODE_AUTH_SECRET="+clustertest.Secret))
+	call[string](ann, "says", ".msg:has(.choices)", "tracking link by email.")
+	call[string](ann, "says", ".msg:has(.choices)", "on weekdays.")
+	leader.Start(t)
+	page.shot("script-tag")
+	call[bool](ann, "press", ".msg:last-of-type .choices button", "Talk to a person")
+	call[string](ann, "says", ".system", "added Sam")
+	call[bool](ann, "press", `.brand button`, "")
+
+	agent := func(user, text, button string) {
+		p := open(browser, t, site+"/agent?user="+user, laptop())
+		call[bool](p, "press", ".chatnode-item", "Ann")
+		call[string](p, "says", ".chatnode-message", "Where is my parcel?")
+		call[bool](p, "fill", "textarea", text)
+		call[bool](p, "press", ".chatnode-send", "")
+		call[string](p, "says", "[data-own]", "Reply")
+		p.shot("support-desk " + user)
+		accessible(p)
+		call[bool](p, "press", "button", button)
+		call[bool](p, "gone", ".chatnode-item")
+		p.close()
+	}
+	agent("sam", "Hello Ann, Kim will look for it.", "Hand to Kim")
+	agent("kim", "It arrives tomorrow.", "Close ticket")
+	page.reload()
+	page.launcherSays("Open chat, 2 unread")
+	call[string](page.openChat(), "says", ".msg", "It arrives tomorrow.")
+	page.launcherSays("Close chat")
+
+	conv := run[string](page, `fetch("/visit", { method: "POST" }).then((response) => response.json()).then(({ conv }) => conv)`)
+	want := []string{
+		"Where is my parcel?", "@assistant /hours", "Parcels leave us within two working days. You get a tracking link by email.",
+		"We answer from 9:00 to 17:00 on weekdays.", "Talk to a person", "A colleague will answer here.", "Hello Ann, Kim will look for it.",
+		"It arrives tomorrow.",
+	}
+	got := ticketTexts(t, c, conv)
+	slices.Sort(want) // the crash decides whether the second question or the first answer comes first
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("the ticket (-want +got):\n%s", diff)
+	}
+}
+
+// ticketTexts returns the current texts of a visitor's conversation, sorted.
+func ticketTexts(t *testing.T, c *clustertest.Cluster, conv string) (texts []string) {
+	t.Helper()
+	body, err := c.Get(fmt.Sprintf("%s/v1/conversations/%s/entries?after=0&current=true", c.Nodes[0].URL(), conv), c.Token(t, conv))
+	noError(t, err)
+	var page struct{ Messages []struct{ Text string } }
+	noError(t, json.Unmarshal(body, &page))
+	for _, message := range page.Messages {
+		texts = append(texts, message.Text)
+	}
+	slices.Sort(texts)
+	return texts
+}
