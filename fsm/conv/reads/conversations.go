@@ -52,7 +52,8 @@ func (q *ConversationsQuery) walk(c *flat.Codec) {
 	}
 }
 
-func (p *Conversations) walk(c *flat.Codec) {
+// walkHeads is the part that all lists of conversations share. Each list adds its own trailer.
+func (p *Conversations) walkHeads(c *flat.Codec) {
 	for i := range flat.List(c, &p.List, ConversationsMax) {
 		l := &p.List[i]
 		flat.Str8(c, &l.Conv)
@@ -62,6 +63,10 @@ func (p *Conversations) walk(c *flat.Codec) {
 		flat.Uint(c, &l.TimeMS)
 	}
 	flat.Str8(c, &p.Next)
+}
+
+func (p *Conversations) walk(c *flat.Codec) {
+	p.walkHeads(c)
 	if c.More(slices.ContainsFunc(p.List, func(l Overview) bool { return l.Data != "" })) {
 		for i := range p.List {
 			flat.Str(c, (*string)(&p.List[i].Data), chat.DataBytesMax)

@@ -23,7 +23,7 @@ func (ImportsQuery) Decode(b []byte) (Conversations, error) {
 }
 
 func (p *Conversations) walkImports(c *flat.Codec) {
-	p.walk(c)
+	p.walkHeads(c)
 	for i := range p.List {
 		flat.Str8(c, &p.List[i].Source)
 	}
