@@ -66,6 +66,7 @@ func currentOf(e *chat.Entry, note *chat.Note) currentMessage {
 	var stored struct{ Attachments, Forward json.RawMessage }
 	_ = json.Unmarshal([]byte(e.Body.Title), &stored) // most messages have no metadata
 	m.Text, m.ContentType, m.Data, m.Edited, m.More, m.edit = content.Text, content.ContentType, content.Data, content.Edited, content.More, note.Edit
+	m.TextOmitted = m.edit != 0 && m.Text == "" // until takeEdit, which a newer edit can prevent
 	m.Mentions, m.Everyone, m.Attachments, m.Forward = s.Mentions, s.Everyone, stored.Attachments, stored.Forward
 	m.Buttons, m.Click, m.Command, m.Poll = e.Buttons(note), s.Click, e.Command(), e.Poll(note)
 	m.Reactions = make(map[string]uint64, len(note.Reactions))
@@ -78,8 +79,9 @@ func currentOf(e *chat.Entry, note *chat.Note) currentMessage {
 // takeEdit completes the message from its latest edit, whose content a full page leaves out of the note.
 func (m *currentMessage) takeEdit(edit *chat.Entry, withText bool) {
 	s := edit.Structure()
-	if m.Text, m.TextOmitted = edit.Body.Text, !withText; m.TextOmitted {
-		m.Text = ""
+	m.Text, m.TextOmitted = "", !withText
+	if withText {
+		m.Text = edit.Body.Text
 	}
 	m.ContentType, m.Data = cmp.Or(edit.Body.ContentType, m.ContentType), cmp.Or(s.Data, m.Data)
 	if s.Mentions != nil {
@@ -115,7 +117,10 @@ func (c *call) withCurrent(object []byte, entries []chat.Entry, notes notesOf) e
 	defer cancel()
 	err := fillCurrent(ctx, list, messages, notes)
 	if err == nil {
-		err = cmp.Or(c.readEdits(ctx, list), c.markBots(ctx, list))
+		err = c.readEdits(ctx, list)
+	}
+	if err == nil {
+		err = c.markBots(ctx, list)
 	}
 	if err != nil {
 		return ended(ctx, err)
@@ -186,6 +191,9 @@ func (c *call) readEdits(ctx context.Context, list []currentMessage) error {
 		q := reads.Query{Conv: m.Conv, User: c.reader(), Mode: reads.After, Seq: m.edit - 1, Limit: 1, Freshness: reads.Freshness{Level: wire.Leader}}
 		group.Go(func() error {
 			page, err := router.Ask(ctx, c.s.deps.Backend, q)
+			if chat.CodeOf(err) == chat.NotFound { // the conversation has just been deleted
+				return nil
+			}
 			if err == nil && len(page.Entries) > 0 && page.Entries[0].Seq == m.edit && !page.Entries[0].Erased() {
 				edit := &page.Entries[0]
 				m.takeEdit(edit, textBytes.Add(int64(len(edit.Body.Text))) <= currentTextBytesMax)

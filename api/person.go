@@ -129,7 +129,8 @@ func (s *Server) setCommands(c *call, body botCommands) error {
 	if err != nil {
 		return err
 	}
-	return c.ok(body, s.deps.Accounts.SetProfile(c.ctxFor(fmt.Sprintf("%q", body)), c.who.User, b))
+	response := map[string][]chat.Command{"commands": body.Commands} // has the field even if the list is empty
+	return c.ok(response, s.deps.Accounts.SetProfile(c.ctxFor(fmt.Sprintf("%q", body)), c.who.User, b))
 }
 
 func isWebAddress(s string) bool {

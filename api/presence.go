@@ -41,7 +41,9 @@ func (s *Server) typing(c *call) error {
 	if _, err := c.fetch(&wire.InfoRequest{Header: wire.Header{Conv: c.conv}, Level: wire.Leader}); err != nil {
 		return err
 	}
-	s.deps.Typing(c.conv, c.who.User)
+	if !s.deps.CPU.Overloaded() {
+		s.deps.Typing(c.conv, c.who.User)
+	}
 	return c.NoContent(http.StatusNoContent)
 }
 

@@ -2,7 +2,6 @@ package chat
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 )
@@ -21,10 +20,12 @@ const (
 	CommandTextRunesMax = 100 // of Usage and of About
 )
 
-var (
-	commandName = regexp.MustCompile(`^[a-z][a-z0-9_-]{0,31}$`)
-	commandCall = regexp.MustCompile(`(?s)^@(\S+) +/([a-z][a-z0-9_-]*)(\s.*)?$`)
-)
+const commandNameBytesMax = 32
+
+func isCommandName(s string) bool {
+	const letters = "abcdefghijklmnopqrstuvwxyz"
+	return s != "" && len(s) <= commandNameBytesMax && strings.Contains(letters, s[:1]) && strings.Trim(s, letters+"0123456789_-") == ""
+}
 
 // CheckCommands returns an error with the code [Invalid] unless a profile may list these commands.
 func CheckCommands(commands []Command) error {
@@ -36,7 +37,7 @@ func CheckCommands(commands []Command) error {
 	}
 	for i, c := range commands {
 		switch {
-		case !commandName.MatchString(c.Name):
+		case !isCommandName(c.Name):
 			return invalid("the command name %.64q must have 1 to 32 lowercase letters, digits, hyphens or underscores, and begin with a letter", c.Name)
 		case c.Usage != "" && !isLine(c.Usage, CommandTextRunesMax), c.About != "" && !isLine(c.About, CommandTextRunesMax):
 			return invalid("usage and about of the command %s must each be one line of at most %d characters", c.Name, CommandTextRunesMax)
@@ -56,9 +57,16 @@ type CommandCall struct {
 
 // Command returns the command that the message e ran when it was sent, or nil. An edit or a forward runs nothing.
 func (e *Entry) Command() *CommandCall {
-	match := commandCall.FindStringSubmatch(e.Body.Text)
-	if e.Type != Message || match == nil || !slices.Contains(e.Structure().Mentions, UserID(match[1])) {
+	mention, rest, _ := strings.Cut(e.Body.Text, " ")
+	bot, isMention := strings.CutPrefix(mention, "@")
+	name, hasSlash := strings.CutPrefix(strings.TrimLeft(rest, " "), "/")
+	text := ""
+	if end := strings.IndexAny(name, " \t\n\f\r"); end >= 0 {
+		text = strings.TrimSpace(name[end:])
+		name = name[:end]
+	}
+	if e.Type != Message || !isMention || !hasSlash || !isCommandName(name) || !slices.Contains(e.Structure().Mentions, UserID(bot)) {
 		return nil
 	}
-	return &CommandCall{Bot: UserID(match[1]), Name: match[2], Text: strings.TrimSpace(match[3])}
+	return &CommandCall{Bot: UserID(bot), Name: name, Text: text}
 }

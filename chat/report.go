@@ -35,6 +35,8 @@ type Report struct {
 	Forward  *Origin        `json:"forward,omitempty"`  // set if Sender forwarded the message instead of writing it
 	Webhook  *WebhookAuthor `json:"webhook,omitempty"`  // the names under which an incoming webhook posted the message
 
+	Buttons []Button `json:"buttons,omitempty"` // the current buttons, whose labels the sender wrote too
+
 	Reason string `json:"reason,omitempty"` // the reporter's explanation
 }
 

@@ -101,8 +101,8 @@ func TestDocumentedFrames(t *testing.T) {
 			t.Errorf("a sample of kind %q", kind)
 		}
 	}
-	for typ := wire.Hello; typ <= wire.Skip; typ++ {
-		if !types[typ] {
+	for typ := wire.Hello; typ != wire.Unknown; typ++ {
+		if !types[typ] && (typ <= wire.Skip || typ.IsRequest()) {
 			t.Errorf("no sample of %s", typ)
 		}
 	}

@@ -94,7 +94,7 @@ func (d *Decoder) Reply(rep *Reply) error {
 		d.p = start
 		err = d.reply(d.typ, rep)
 	}
-	if err == nil && rep.Type < Welcome && !rep.Type.Answers() {
+	if err == nil && (rep.Type == Unknown || rep.Type.IsRequest()) && !rep.Type.Answers() {
 		return chat.E("decode", chat.UnknownType, "the server sent a frame of an unknown type", nil)
 	}
 	return err

@@ -49,7 +49,7 @@ func (d *Decoder) Request(send *SendRequest) (Request, error) {
 	start := d.p
 	req, err := d.request(Unknown, send)
 	switch {
-	case d.typ == Unknown || d.typ >= Welcome:
+	case !d.typ.IsRequest():
 		h := req.Head()
 		if !h.given.has(fType) {
 			return h, cmp.Or(err, invalid("the type field is required"))
@@ -80,7 +80,7 @@ func ReadBody(t Type, body string) (Request, error) {
 func (d *Decoder) request(t Type, send *SendRequest) (req Request, err error) {
 	var o members
 	d.begin(&o)
-	if t = cmp.Or(t, d.typ); t == Unknown || t >= Welcome {
+	if t = cmp.Or(t, d.typ); !t.IsRequest() {
 		t = Send
 	}
 	d.copies, d.reading, d.resembled = t != Send, t, fieldSet{}

@@ -44,7 +44,7 @@ const (
 	WatchedMax = 200
 )
 
-// The frame types. Types below Welcome are requests, and some of them are also used for the response.
+// The frame types. Clients send those for which [Type.IsRequest] is true, and some of these are also used for the response.
 // Only the server sends the remaining types.
 const (
 	Unknown Type = iota
@@ -85,7 +85,6 @@ const (
 	DropPreview
 	Key
 	Keys
-	ClosePoll
 	Welcome
 	Ack
 	Error
@@ -103,6 +102,7 @@ const (
 	Reacted
 	Previewed
 	ScheduledChanged
+	ClosePoll
 )
 
 var typeNames = []string{
@@ -143,7 +143,6 @@ var typeNames = []string{
 	DropPreview:      "drop_preview",
 	Key:              "key",
 	Keys:             "keys",
-	ClosePoll:        "close_poll",
 	Welcome:          "welcome",
 	Ack:              "ack",
 	Error:            "error",
@@ -161,6 +160,7 @@ var typeNames = []string{
 	Reacted:          "reacted",
 	Previewed:        "previewed",
 	ScheduledChanged: "scheduled_changed",
+	ClosePoll:        "close_poll",
 }
 
 func parseType(name string) Type {
@@ -239,8 +239,6 @@ func parseType(name string) Type {
 		return Key
 	case "keys":
 		return Keys
-	case "close_poll":
-		return ClosePoll
 	case "welcome":
 		return Welcome
 	case "ack":
@@ -275,6 +273,8 @@ func parseType(name string) Type {
 		return Previewed
 	case "scheduled_changed":
 		return ScheduledChanged
+	case "close_poll":
+		return ClosePoll
 	}
 	return Unknown
 }
@@ -359,6 +359,11 @@ func newRequest(t Type) Request {
 		return new(ClosePollRequest)
 	}
 	return nil
+}
+
+// IsRequest reports whether clients send frames of this type.
+func (t Type) IsRequest() bool {
+	return t != Unknown && t < Welcome || t == ClosePoll
 }
 
 // IsOwnSetting reports whether name is a personal conversation setting that a [SetRequest] can change.

@@ -25,10 +25,10 @@ func TestAsyncAPI(t *testing.T) {
 	if err := json.Unmarshal(rec.Body.Bytes(), &doc); err != nil || doc.AsyncAPI != "3.0.0" {
 		t.Fatalf("the document: %v, version %q", err, doc.AsyncAPI)
 	}
-	for typ := wire.Hello; typ <= wire.Skip; typ++ {
+	for typ := wire.Hello; typ <= wire.ClosePoll; typ++ {
 		_, client := doc.Channels["socket"].Messages["client_"+typ.String()]
 		_, node := doc.Channels["socket"].Messages["node_"+typ.String()]
-		if client != (typ < wire.Welcome) || node != (typ >= wire.Welcome || typ.Answers()) {
+		if client != typ.IsRequest() || node != (!typ.IsRequest() || typ.Answers()) {
 			t.Errorf("%s: described for the client %v, for the node %v", typ, client, node)
 		}
 	}

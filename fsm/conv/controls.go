@@ -76,9 +76,7 @@ func checkControls(v *AppendView) fsm.Result {
 // something other than what it does.
 func (m *Machine) checkClick(h *hot, msg *target, v *AppendView) (fsm.Result, error) {
 	now, err := m.versionOf(h, msg)
-	clicked := func(b chat.Button) bool {
-		return b.Value == v.Controls.Click && (b.Label == string(v.Text) || v.Rewritten)
-	}
+	clicked := func(b chat.Button) bool { return b.Value == v.Controls.Click && b.Label == string(v.Text) }
 	if err != nil || slices.ContainsFunc(now.buttons, clicked) {
 		return fsm.Result{}, err
 	}

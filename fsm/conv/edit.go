@@ -131,6 +131,8 @@ func (a *action) edit(msg *target, text string, r revision) (fsm.Result, error) 
 		return a.refuse(chat.Forbidden, "only the author of a message can edit it")
 	case now.forwarded:
 		return a.refuse(chat.Forbidden, "a forwarded message cannot be edited")
+	case now.clicks:
+		return a.refuse(chat.Forbidden, "a click cannot be edited, because it records which button was pressed")
 	case msg.poll != nil:
 		return a.refuse(chat.Forbidden, "a poll cannot be edited, because people have voted on its text; delete it and send a new one")
 	case a.m.tx.Level < fsm.Level3 && len(msg.Edits) == rows.Level2EditsMax:

@@ -163,6 +163,7 @@ type version struct {
 
 	buttons       []chat.Button
 	editedButtons []chat.Button // nil unless an edit has set them
+	clicks        bool          // the message is a click on a button
 	pollClosed    bool
 }
 
@@ -172,7 +173,8 @@ func (m *Machine) versionOf(h *hot, msg *target) (version, error) {
 	}
 	e, err := rows.ReadEntry(m.tx.W, &h.Prefix, msg.seq)
 	s := rows.StructureOf(&e.View)
-	v := version{text: string(e.Text), forwarded: s.Forward != nil, preview: s.Preview, more: s.More, rewritten: s.Rewritten, buttons: s.Buttons}
+	v := version{text: string(e.Text), forwarded: s.Forward != nil, preview: s.Preview, more: s.More, rewritten: s.Rewritten}
+	v.buttons, v.clicks = s.Buttons, s.Click != ""
 	if err != nil || len(msg.Edits) == 0 {
 		return v, err
 	}
@@ -183,7 +185,8 @@ func (m *Machine) versionOf(h *hot, msg *target) (version, error) {
 	if s.Preview != nil {
 		v.preview, v.replaced = s.Preview, true
 	}
-	if v.pollClosed = s.PollClosed; s.Buttons != nil {
+	v.pollClosed = s.PollClosed
+	if s.Buttons != nil {
 		v.buttons, v.editedButtons = s.Buttons, s.Buttons
 	}
 	return v, err

@@ -25,6 +25,16 @@ var (
 	objects = reachable(append(slices.Clone(frames), problem), func(o *object) []row { return o.rows })
 )
 
+// laterFrames are numbered after all other frames, because released values of wire.Type must not change. Append each new frame here.
+var laterFrames = []string{"close_poll"}
+
+// numberedFrames returns the frames in the order of their values of wire.Type.
+func numberedFrames() []*object {
+	return slices.SortedStableFunc(slices.Values(frames), func(a, b *object) int {
+		return slices.Index(laterFrames, a.name) - slices.Index(laterFrames, b.name)
+	})
+}
+
 // find returns the frame of a type, nil if there is none.
 func find(among []*object, name string) *object {
 	if i := slices.IndexFunc(among, func(o *object) bool { return o.name == name }); i >= 0 {
@@ -50,10 +60,10 @@ func goTypes() ([]byte, error) {
 	for _, name := range slices.Sorted(maps.Keys(limits)) {
 		f.line("// %[1]s is %[3]s.\n%[1]s = %[2]d", name, limit(name), limits[name].of)
 	}
-	f.line(")\n\n// The frame types. Types below Welcome are requests, and some of them are also used for the response.\n" +
+	f.line(")\n\n// The frame types. Clients send those for which [Type.IsRequest] is true, and some of these are also used for the response.\n" +
 		"// Only the server sends the remaining types.\nconst (\nUnknown Type = iota")
 	var names, cases file
-	for _, o := range frames {
+	for _, o := range numberedFrames() {
 		if find(frames, o.name) == o {
 			f.line("%s", typeName(o))
 			names.line("%s: %q,", typeName(o), o.name)
@@ -67,6 +77,14 @@ func goTypes() ([]byte, error) {
 		f.line("case %s:\nreturn new(%s)", typeName(o), o.goType)
 	}
 	f.line("}\nreturn nil\n}")
+	f.line("\n// IsRequest reports whether clients send frames of this type.\nfunc (t Type) IsRequest() bool {\nreturn t != Unknown && t < Welcome")
+	for _, name := range laterFrames {
+		if o := find(requests, name); o != nil {
+			f.Truncate(f.Len() - 1) // continues the line
+			f.line(" || t == %s", typeName(o))
+		}
+	}
+	f.line("}")
 	f.line("\n// IsOwnSetting reports whether name is a personal conversation setting that a [SetRequest] can change.\nfunc IsOwnSetting(name string) bool {")
 	settings := find(requests, "set").rows
 	for _, r := range settings[1 : len(settings)-1] { // without conv and id

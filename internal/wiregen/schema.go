@@ -139,6 +139,7 @@ func asyncAPI() ([]byte, error) {
 var bodies = views{
 	"Attachment": {of: attachment}, "Change": {of: change}, "Entry": {of: entry, require: "device"}, "FeedRow": {of: feedRow},
 	"Hit": {of: hit}, "Mark": {of: mark}, "Note": {of: note}, "Page": {of: feedPage}, "Problem": {of: problem},
+	"Button": {of: button}, "NewPoll": {of: newPoll},
 
 	"Create":       {of: find(requests, "create"), without: "id"},
 	"Message":      {of: find(requests, "send"), without: "conv id"},
@@ -199,5 +200,8 @@ func openAPI() ([]byte, error) {
 		return nil, err
 	}
 	maps.Copy(doc.Components["schemas"], bodies.schemas())
+	for _, page := range []string{"Page", "Messages"} { // only HTTP has this field
+		doc.Components["schemas"][page].(schema)["properties"].(schema)["messages"] = schema{"$ref": "#/components/schemas/CurrentMessages"}
+	}
 	return indented(doc)
 }

@@ -8,7 +8,7 @@ import (
 )
 
 func TestEveryFrameHasARule(t *testing.T) {
-	for frame := wire.Hello; frame < wire.Welcome; frame++ {
+	for frame := wire.Hello; frame != wire.Unknown; frame++ {
 		if Frame(frame).kind == nobody {
 			t.Errorf("the frame %s is not classified: list it in frames.go", frame)
 		}

@@ -1,6 +1,7 @@
 package authz
 
 import (
+	"math"
 	"slices"
 
 	"github.com/chatnode/chatnode/auth"
@@ -9,7 +10,7 @@ import (
 )
 
 // frames has the rule of each type of WebSocket request. [CheckRequest] adds the rules that depend on a request's fields.
-var frames = [wire.Welcome]Rule{
+var frames = [math.MaxUint8 + 1]Rule{
 	wire.Hello: {signedIn, Allowed},
 	wire.Ping:  {signedIn, Allowed},
 
@@ -55,7 +56,7 @@ var frames = [wire.Welcome]Rule{
 
 // Frame returns the rule of a type of WebSocket request.
 func Frame(t wire.Type) Rule {
-	if t == wire.Unknown || t >= wire.Welcome {
+	if !t.IsRequest() {
 		return Rule{signedIn, Allowed} // the handler explains that the type is unknown
 	}
 	return frames[t]

@@ -18,6 +18,7 @@ func TestNoticeCarriesEveryField(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newTestCluster(t)
 		copytest.Message(t, copytest.Omitted{
+			"Buttons Click Poll PollClosed":                 "they are used in the conversation; the text has the label or the options",
 			copytest.Bookkeeping:                            "not content",
 			"OriginalTimeMS":                                "an imported message notifies nobody",
 			"Target Thread ThreadOnly":                      "only together do they select the thread to open",

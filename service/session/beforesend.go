@@ -150,7 +150,7 @@ func (s *Sender) applyVerdict(ctx context.Context, m *Outgoing) (err error) {
 		done := m.done
 		m.rejected, m.link = true, ""
 		m.done = func(r fsm.Result, err error) { done(v.Explain(r), err) }
-	case v.Rewritten:
+	case v.Rewritten && m.cmd.Controls.Click == "": // the text of a click must remain the label of its button
 		m.cmd.Text, m.cmd.Rewritten = v.Text, true
 	}
 	return nil

@@ -19,12 +19,13 @@ func sourceOf(e *chat.Entry) (wire.Source, *reads.Source) {
 
 func TestForwardCarriesEveryField(t *testing.T) {
 	copytest.Message(t, copytest.Omitted{
-		copytest.Bookkeeping:       "the copy is a new entry",
-		"OriginalTimeMS":           "the read of the source has already put it in TimeMS",
-		"Target Thread ThreadOnly": "the thread stays in its conversation",
-		"Mentions Everyone":        "a forward notifies nobody again",
-		"More":                     "a forward cannot be edited, so it could never be finished",
-		"Webhook":                  "clients would show the webhook as the user who forwarded the message",
+		copytest.Bookkeeping:            "the copy is a new entry",
+		"OriginalTimeMS":                "the read of the source has already put it in TimeMS",
+		"Target Thread ThreadOnly":      "the thread stays in its conversation",
+		"Mentions Everyone":             "a forward notifies nobody again",
+		"Buttons Click Poll PollClosed": "clicks and votes belong to the original; the text has the options",
+		"More":                          "a forward cannot be edited, so it could never be finished",
+		"Webhook":                       "clients would show the webhook as the user who forwarded the message",
 	}, func(e *chat.Entry) any {
 		var a conv.Append
 		from, src := sourceOf(e)
@@ -34,8 +35,9 @@ func TestForwardCarriesEveryField(t *testing.T) {
 }
 
 func TestReportCarriesEveryField(t *testing.T) {
-	for level, newer := range map[fsm.Level]string{fsm.Level4: "Data Preview Mentions Everyone Forward Webhook", fsm.Level5: ""} {
+	for level, newer := range map[fsm.Level]string{fsm.Level4: "Data Preview Mentions Everyone Forward Webhook Buttons", fsm.Level5: "Buttons", fsm.Level8: ""} {
 		copytest.Message(t, copytest.Omitted{
+			"Click Poll PollClosed":         "the text has the label or the options",
 			copytest.Bookkeeping:            "not content",
 			"OriginalTimeMS":                "the read of the source has already put it in TimeMS",
 			"Target Thread ThreadOnly More": "a report shows one message at one time",
@@ -52,6 +54,7 @@ func TestBeforeSendRequestCarriesEveryField(t *testing.T) {
 		"After SourceGone ThreadOnly": "they decide when and where the message appears, and have no content",
 		"Direct":                      "the conversation ID names both users",
 		"Preview":                     "the server fetches it for a link that is in the text",
+		"Multiple":                    "a rule for votes, not content",
 		"Rewritten":                   "it results from the verdict",
 		"Users Broad TooLarge":        "user groups are expanded from the mentions after the verdict",
 	}, func(a conv.Append) any { return (&Outgoing{cmd: a}).candidate() })

@@ -77,6 +77,9 @@ func reportOf(level fsm.Level, source wire.Source, src *reads.Source, reason str
 		report.Data, report.Preview, report.Forward, report.Webhook = content.Data, content.Preview, content.Forward, content.Webhook
 		report.Mentions, report.Everyone = content.Mentions, content.Everyone
 	}
+	if level >= fsm.Level8 {
+		report.Buttons = content.Buttons
+	}
 	if utf8.RuneCountInString(src.Text) > chat.ReportTextRunesMax {
 		report.Text, report.Truncated = string([]rune(src.Text)[:chat.ReportTextRunesMax]), true
 	}

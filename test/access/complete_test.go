@@ -29,6 +29,7 @@ var otherRoutes = map[string]string{
 		POST two-factor/recovery-codes, POST sign-in/{provider}/link,
 		POST logout, GET me, GET password, POST password, POST unregister, GET sessions, DELETE sessions/{device}, GET devices/{device}/push,
 		PUT devices/{device}/push, DELETE devices/{device}/push, GET profile, PUT profile, PUT profile/data, PUT profile/picture, PUT profile/status,
+		PUT profile/commands,
 		DELETE profile/picture, GET settings, PUT settings/{name}, DELETE settings/{name}, GET contacts, PUT contacts/{user}, DELETE contacts/{user},
 		GET drafts, PUT drafts/{conv}, PUT files/cookie, GET account/files, GET addresses, PUT addresses/{address}, DELETE addresses/{address},
 		GET account/incoming, GET do-not-disturb, PUT do-not-disturb, GET email-notices, PUT email-notices,
@@ -39,8 +40,9 @@ var otherRoutes = map[string]string{
 	"what the caller can read of each conversation": `
 		GET feed, GET search, GET mentions, GET threads, GET users/{user}/conversations, POST keys, GET conversations/{conv}/events, GET conversations/{conv}/picture,
 		GET files/{conv}/{file}, GET files/{conv}/{file}/preview, POST files/{conv}/{file}/link, GET conversations/{conv}/user-groups/{handle}`,
-	"rows.ChangeContent":  `HEAD files/{conv}/{file}, PATCH files/{conv}/{file}, DELETE files/{conv}/{file}, PUT files/{conv}/{file}/preview`,
-	"rows.Write":          `POST conversations/{conv}/keys`,
+	"rows.ChangeContent": `HEAD files/{conv}/{file}, PATCH files/{conv}/{file}, DELETE files/{conv}/{file}, PUT files/{conv}/{file}/preview,
+		POST conversations/{conv}/messages/{seq}/close`,
+	"rows.Write":          `POST conversations/{conv}/keys, POST conversations/{conv}/typing`,
 	"rows.ManageWebhooks": `DELETE conversations/{conv}/incoming/{webhook}, POST conversations/{conv}/incoming/{webhook}/takeover`,
 }
 
@@ -48,7 +50,7 @@ var otherRoutes = map[string]string{
 var commandGuards = map[string]string{
 	"the permission table": `
 		Append, Act, React, Revise, EditLevel4, SetPreview, ReplacePreview, Alter, AlterWithPermissions, SetPicture, Pin, Delete,
-		Invite, EraseAll, EraseBatch, Report, CreateWebhook, RevokeWebhook, PostWebhook, TakeOverWebhook`,
+		Invite, EraseAll, EraseBatch, Report, CreateWebhook, RevokeWebhook, PostWebhook, TakeOverWebhook, ClosePoll`,
 	"the permission table and the admission function": `ChangeMembers, Key, Restrict, Accept, Join, SyncMembers, Import, Retire`,
 	"the scope of the token":                          `Create, CreatePrivate, CreateWithPermissions`,
 	"the wrapped command":                             `Capitals, WithRights, Attempt, Audit`,

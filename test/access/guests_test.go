@@ -202,8 +202,10 @@ func sweep(t *testing.T) []verb {
 			all = append(all, verb{method: strings.ToUpper(method), path: path, fields: "{}"})
 		}
 	}
-	for frame := wire.Create; frame < wire.Welcome; frame++ {
-		all = append(all, verb{frame: frame.String(), fields: "{}"})
+	for frame := wire.Create; frame != wire.Unknown; frame++ {
+		if frame.IsRequest() {
+			all = append(all, verb{frame: frame.String(), fields: "{}"})
+		}
 	}
 	return all
 }

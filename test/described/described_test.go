@@ -63,6 +63,7 @@ func TestEveryOperationSucceeds(t *testing.T) {
 		"tls": strings.Replace(site.URL, "http", "https", 1), // deliveries fail; a push target only has to be stored
 	}}
 	w.mint(auth.Principal{User: "op", Admin: true})
+	w.mint(auth.Principal{User: "bot"})
 	provider := ssotest.Start(t)
 	n := w.initialize(provider)
 	defer w.stop(n)

@@ -127,6 +127,18 @@ const messages = `
 	sue POST $room/messages {"text":"more tea","target":${m.seq}}
 	bob PATCH $room/messages/${reply.seq} {"text":"green tea @ann","mentions":["ann"]}
 	bob POST $room/messages {"text":"@all","everyone":"all"}
+	ann POST $room/typing
+	offer = ann POST $room/messages {"text":"Milk?","buttons":[{"label":"Yes","value":"y","style":"primary"}]}
+	bob POST $room/messages {"text":"Yes","click":"y","target":${offer.seq}}
+	ann PATCH $room/messages/${offer.seq} {"text":"Sugar?","buttons":[{"label":"No","value":"n"}]}
+	poll = ann POST $room/messages {"text":"When?","poll":{"options":["Now","Later"]}}
+	bob PUT $room/messages/${poll.seq}/reaction {"text":"1️⃣"}
+	ann POST $room/messages/${poll.seq}/close
+	bob POST $room/messages {"text":"@bot /brew green","mentions":["bot"]}
+	bot PUT profile/commands {"commands":[{"name":"brew","usage":"[tea]","about":"Makes tea"}]}
+	ann GET users/bot
+	bob GET $room/messages?current=true
+	bob GET $room/entries?current=true
 	bob PUT $room/messages/${m.seq}/reaction {"text":"👍"}
 	ann PUT $room/messages/${m.seq}/reaction {"text":"👍"}
 	ann PUT $room/messages/${m.seq}/pin
@@ -263,7 +275,7 @@ const removals = `
 	op POST admin/users/guest {"user":"bob","guest":false}
 	op POST admin/users/disable {"user":"bob","disabled":true}
 	op POST admin/users/delete {"user":"ida","erase":true}
-	app POST changes {"cursor":"${start.cursor}"} until "entries"
+	app POST changes {"cursor":"${start.cursor}","current":true} until "entries"
 	op DELETE admin/webhooks/all
 	op POST admin/changes/disable`
 

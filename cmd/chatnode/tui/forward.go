@@ -33,10 +33,10 @@ func previewLines(p *chat.LinkPreview) []string {
 	return lines
 }
 
-// previewChange describes an edit that changed only a link preview. It returns "" for other entries.
+// previewChange describes an edit that changed only a link preview, or closed a poll. It returns "" for other entries.
 func previewChange(e *chat.Entry) string {
 	switch s := e.Structure(); {
-	case s.PollClosed && s.Preview == nil:
+	case s.PollClosed: // the edit may repeat an earlier change of the preview
 		return fmt.Sprintf("closed the poll #%d", e.Target)
 	case !s.AsSent || s.Preview == nil:
 		return ""

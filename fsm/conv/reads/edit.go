@@ -44,7 +44,8 @@ func walkControls(c *flat.Codec, notes []chat.Note) {
 	}
 	for i := range notes {
 		n, hasButtons := &notes[i], notes[i].Buttons != nil
-		if c.Flags(&hasButtons, &n.PollClosed); !hasButtons {
+		c.Flags(&hasButtons, &n.PollClosed)
+		if !hasButtons {
 			continue
 		}
 		for j := range flat.List(c, &n.Buttons, chat.ButtonsMax) {

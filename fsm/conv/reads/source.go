@@ -58,7 +58,7 @@ func (q SourceQuery) Request() ([]byte, error) {
 // Decode decodes the response.
 func (SourceQuery) Decode(b []byte) (Source, error) { return decode(opSource, b, (*Source).walk) }
 
-// Content returns the message's parsed metadata, with its current mentions, link preview and custom data.
+// Content returns the message's parsed metadata, with its current mentions, link preview, custom data and buttons.
 func (s *Source) Content() chat.Structure {
 	message := chat.Entry{Type: chat.Message, Body: chat.Body{Title: s.Structure}}
 	edit := chat.Entry{Type: chat.Edit, Body: chat.Body{Title: s.Revision}}
@@ -66,6 +66,9 @@ func (s *Source) Content() chat.Structure {
 	content.Preview, content.Data = message.Preview(&chat.Note{Preview: revised.Preview}), cmp.Or(revised.Data, content.Data)
 	if revised.Mentions != nil {
 		content.Mentions = revised.Mentions
+	}
+	if revised.Buttons != nil {
+		content.Buttons = revised.Buttons
 	}
 	return content
 }
