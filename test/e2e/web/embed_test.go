@@ -84,14 +84,15 @@ func startEmbeddingSite(t *testing.T) *embeddingSite {
 		s.tokens.Add(1)
 		_ = json.NewEncoder(w).Encode(map[string]string{"token": token, "conv": "help"})
 	})
-	for path, page := range map[string][2]string{
-		"/{$}":    {`lang="en"`, ""},
-		"/inline": {`lang="ar" dir="rtl"`, `data-target="main" data-theme="dark" data-color="gold"`},
+	for path, page := range map[string]struct{ html, script, frames string }{
+		"/{$}":         {`lang="en"`, "", node},
+		"/inline":      {`lang="ar" dir="rtl"`, `data-target="main" data-theme="dark" data-color="gold"`, node},
+		"/unreachable": {`lang="en"`, "", "'none'"},
 	} {
 		mux.HandleFunc("GET "+path, func(w http.ResponseWriter, _ *http.Request) {
-			w.Header().Set("Content-Security-Policy", fmt.Sprintf("default-src 'self' data:; script-src %s; frame-src %[1]s; style-src-attr 'unsafe-inline'", node))
+			w.Header().Set("Content-Security-Policy", "default-src 'self' data:; style-src-attr 'unsafe-inline'; script-src "+node+"; frame-src "+page.frames)
 			_, _ = fmt.Fprintf(w, `<!doctype html><html %s><title>Shop</title><meta name="viewport" content="width=device-width"><link rel="icon" href="data:,">
-				<main style="height: 500px"></main><script src="%s/embed.js" data-session="/session" %s></script>`, page[0], node, page[1])
+				<main style="height: 500px"></main><script src="%s/embed.js" data-session="/session" %s></script>`, page.html, node, page.script)
 		})
 	}
 	return s
@@ -113,6 +114,7 @@ func TestScriptTag(t *testing.T) {
 		t.Errorf("before the chat is opened, the page has loaded %q and %d tokens", loaded, s.tokens.Load())
 	}
 	bob := page.openChat()
+	call[string](bob, "focused", "Message to Chat")
 	call[bool](bob, "write", "Is anyone there?")
 	call[string](bob, "says", ".mine", "Is anyone there?")
 	if cookie := run[string](bob, `document.cookie = "a=b; SameSite=None; Secure"; document.cookie`); cookie != "" || s.tokens.Load() != 1 {
@@ -139,8 +141,17 @@ func TestScriptTag(t *testing.T) {
 	page.visit(s.url + "/inline")
 	bob = page.chatFrame()
 	call[string](bob, "says", `[lang="ar"][dir="rtl"] .msg`, "how can I help?")
+	if focus := run[string](page, "document.activeElement.localName"); focus != "body" {
+		t.Errorf("the chat has moved the site's focus to %s", focus)
+	}
 	accessibleFrame(bob)
 	page.shot("script-tag inline")
+
+	page.visit(s.url + "/unreachable")
+	run[any](page, "chatnode.open()")
+	if top := run[string](page, inWidget+`("button").getRootNode().elementFromPoint(312, 712).localName`); top != "button" {
+		t.Errorf("a frame that does not load covers the launcher on a phone: the pointer hits %s", top)
+	}
 
 	page.visit(strings.Replace(s.url, "localhost", "other.localhost", 1) + "/")
 	refused := page.openChat()

@@ -97,7 +97,9 @@ func TestSupportExample(t *testing.T) {
 	page.shot("script-tag")
 	call[bool](ann, "press", ".msg:last-of-type .choices button", "Talk to a person")
 	call[string](ann, "says", ".system", "added Sam")
-	call[bool](ann, "press", `.brand button`, "")
+	call[bool](ann, "write", "Thank you") // so that everything before it has been read
+	call[string](ann, "says", ".mine[data-seq]", "Thank you")
+	call[bool](ann, "press", ".brand button", "")
 
 	agent := func(user, text, button string) {
 		p := open(browser, t, site+"/agent?user="+user, laptop())
@@ -123,7 +125,7 @@ func TestSupportExample(t *testing.T) {
 	want := []string{
 		"Where is my parcel?", "@assistant /hours", "Parcels leave us within two working days. You get a tracking link by email.",
 		"We answer from 9:00 to 17:00 on weekdays.", "Talk to a person", "A colleague will answer here.", "Hello Ann, Kim will look for it.",
-		"It arrives tomorrow.",
+		"Thank you", "It arrives tomorrow.",
 	}
 	got := ticketTexts(t, c, conv)
 	slices.Sort(want) // the crash decides whether the second question or the first answer comes first

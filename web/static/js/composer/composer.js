@@ -52,7 +52,8 @@ export function Composer({ model, room, log = room.log, draft, label, placeholde
   const left = charactersLeft(source) ?? null;
 
   useEffect(() => {
-    if (!touch.matches || edit || reply) box.current.focus({ preventScroll: true });
+    const elsewhere = model.embedded && !document.hasFocus(); // the visitor is using the site around the frame
+    if ((!touch.matches && !elsewhere) || edit || reply) box.current.focus({ preventScroll: true });
     return () => draft.save();
   }, [draft, reply]);
 

@@ -71,7 +71,10 @@ export function Frame() {
     document.documentElement.style.setProperty("--clock", String(clock(new Date(2000, 0, 1, 12)).length));
     applyColor(options);
     addEventListener("keydown", closeOnEscape);
-    onHost("open", (message) => setOpen(message.open));
+    onHost("open", (message) => {
+      if (message.focus) window.focus(); // a frame loses the focus while it loads
+      setOpen(message.open);
+    });
     tellHost("ready");
     if (!refusal) startModel().then((result) => setState({ started: result }), (error) => setState({ failure: error.message }));
   }, []);

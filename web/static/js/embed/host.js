@@ -1,7 +1,7 @@
 // The frame's side of the messages that it exchanges with loader.js. Released loaders may be cached, so only add to them.
 //
 //   To the site:    ready, session (a request), status {unread, label}, close, error {message}
-//   From the site:  open {open}, session {session} or {error}
+//   From the site:  open {open, focus}, session {session} or {error}
 
 /** @typedef {{token: string, conv: string, user: string}} HostSession */
 

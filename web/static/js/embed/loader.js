@@ -1,4 +1,4 @@
-// The script tag that adds a chat to another site; see docs/guides/script-tag.md. It is served as /embed.js, and must stay below 5 KB.
+// The script tag that adds a chat to another site; see docs/guides/script-tag.md. It is served as /embed.js, and must stay below 5 KB, compressed.
 //
 // It creates a launcher and a frame, and passes the site's token to that frame. host.js describes their messages. It is a classic script on
 // somebody else's page, so it imports nothing, and defines only window.chatnode.
@@ -15,7 +15,7 @@
     [hidden] { display: none !important }
     iframe { display: block; width: 100%; height: 100%; border: 0; color-scheme: normal }
     button, .floating { position: fixed; z-index: 2147483000; box-shadow: 0 2px 16px #0005 }
-    button { inset-block-end: 20px; inset-inline-end: 20px; display: grid; place-items: center; width: 56px; height: 56px; padding: 0; cursor: pointer;
+    button { z-index: 2147483001; inset-block-end: 20px; inset-inline-end: 20px; display: grid; place-items: center; width: 56px; height: 56px; padding: 0; cursor: pointer;
       border: 1px solid transparent; border-radius: 50%; outline-offset: 3px }
     svg { width: 28px; fill: none; stroke: currentColor; stroke-width: 1.6; stroke-linecap: round; stroke-linejoin: round }
     b { position: absolute; inset-block-start: -5px; inset-inline-end: -5px; min-width: 12px; padding: 0 5px; border-radius: 11px; background: #bc2826;
@@ -95,6 +95,7 @@
     let status = { unread: 0, label: "" };
 
     const post = (/** @type {object} */ message) => frame?.contentWindow?.postMessage(message, node);
+    const announce = () => post({ type: "open", open, focus: root.activeElement === frame });
     const render = () => {
       button.setAttribute("aria-expanded", String(open));
       button.setAttribute("aria-label", status.label || label);
@@ -109,20 +110,24 @@
         src: `${node}/embed?${query}`, title: options.title || label, className: inline ? "" : "floating", allow: "microphone; clipboard-write",
       }));
     };
+    const unload = () => {
+      frame?.remove();
+      frame = undefined;
+      button.className = "";
+    };
     const show = (/** @type {boolean} */ next, focus = true) => {
       open = next || inline;
+      if (!open && !button.className) unload(); // it has not loaded, so the next press tries again
       if (open) load();
       if (open && !inline) stored("localStorage", String(Date.now()));
       if (!inline) stored("sessionStorage", open ? "open" : "");
       render();
-      if (button.className) post({ type: "open", open }); // otherwise the frame asks when it is ready
       if (focus) (open ? frame : button)?.focus();
+      if (button.className) announce(); // otherwise when the frame is ready
     };
     const reset = () => {
-      frame?.remove();
-      frame = undefined;
+      unload();
       status = { unread: 0, label: "" };
-      button.className = "";
       stored("localStorage", "");
       show(false, false);
     };
@@ -134,7 +139,7 @@
     const handlers = {
       ready() {
         button.className = "ready"; // until then, it is the only way to close the frame on a phone
-        post({ type: "open", open });
+        announce();
       },
       session: answer,
       status(/** @type {typeof status} */ next) {
