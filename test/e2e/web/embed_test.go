@@ -64,7 +64,7 @@ func accessibleFrame(frame *person) {
 	}
 }
 
-// embeddingSite is a site with a strict Content Security Policy and the script tag, on which the user bob is signed in.
+// embeddingSite is a site with a strict Content Security Policy and the script tag, on which bob is signed in and talks to dan.
 type embeddingSite struct {
 	*clustertest.Cluster
 
@@ -79,7 +79,10 @@ func startEmbeddingSite(t *testing.T) *embeddingSite {
 	t.Cleanup(server.Close)
 	s := &embeddingSite{url: strings.Replace(server.URL, "127.0.0.1", "localhost", 1)}
 	s.Cluster = clustertest.Start(t, clustertest.Config{Groups: 1, Args: []string{"--auth-registration", "open", "--origins", s.url}})
-	node, token := s.Nodes[0].URL(), s.Token(t, "bob")
+	node, token, dan := s.Nodes[0].URL(), s.Token(t, "bob"), program(t, s.Cluster, "dan")
+	defer func() { _ = dan.Close() }()
+	_, err := dan.Create(t.Context(), client.Conversation{Conv: "help", Kind: chat.Group, Members: []chat.Change{{User: "bob", Role: chat.Writer}}})
+	noError(t, err)
 	mux.HandleFunc("POST /session", func(w http.ResponseWriter, _ *http.Request) {
 		s.tokens.Add(1)
 		_ = json.NewEncoder(w).Encode(map[string]string{"token": token, "conv": "help"})
@@ -103,8 +106,6 @@ func TestScriptTag(t *testing.T) {
 	browser, s := fullChromium(t), startEmbeddingSite(t)
 	node, dan := s.Nodes[0].URL(), program(t, s.Cluster, "dan")
 	defer func() { _ = dan.Close() }()
-	_, err := dan.Create(t.Context(), client.Conversation{Conv: "help", Kind: chat.Group, Members: []chat.Change{{User: "bob", Role: chat.Writer}}})
-	noError(t, err)
 	ann := open(browser, t, node+"/", laptop()) // the web client, in the same browser
 	call[bool](ann, "register", "ann")
 	page := ann.tab(s.url + "/")

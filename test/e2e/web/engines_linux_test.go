@@ -3,6 +3,7 @@
 package web
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"testing"
@@ -162,4 +163,25 @@ func tour(v visitor) {
 	v.visit(c.Nodes[0].URL() + "/console")
 	v.await(`person.says(".verdict", "Healthy")`)
 	v.shot("console")
+	usesTheScriptTag(v)
+}
+
+// usesTheScriptTag opens the chat on another site, and writes in its frame, which must have the focus.
+func usesTheScriptTag(v visitor) {
+	s := startEmbeddingSite(v.t)
+	launcherSays := func(label string) { v.await(fmt.Sprintf(`person.until(() => %s("button").ariaLabel === %q)`, inWidget, label)) }
+	v.visit(s.url)
+	launcherSays("Open chat")
+	v.await(inWidget + `("button").focus()`)
+	v.keys(enter)
+	launcherSays("Close chat")
+	clustertest.Until(v.t, "the message has arrived", func() error {
+		v.keys("hello" + enter) // the frame may not show the conversation yet
+		body, err := s.Get(s.Nodes[0].URL()+"/v1/conversations/help/messages", s.Token(v.t, "dan"))
+		if err == nil && !bytes.Contains(body, []byte("hello")) {
+			err = fmt.Errorf("the conversation has %s", body)
+		}
+		return err
+	})
+	v.shot("script tag")
 }
