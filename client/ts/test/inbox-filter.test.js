@@ -98,7 +98,7 @@ test("the SDK filters the whole list if the server cannot, and rejects invalid f
   await lists(t, chat, open, "ab");
   assert.ok(received.has("c"));
   await assert.rejects(chat.feed({ filter: open }), /level 7/);
-  for (const filter of [{ status: "open" }, { kind: "ticket" }, { data: { status: { $ne: "open" } } }, { data: { status: "x".repeat(1024) } }]) {
+  for (const filter of [{ status: "open" }, { kind: "ticket" }, { data: { status: [{ id: 1 }] } }, { data: { status: "x".repeat(1024) } }]) {
     assert.equal((await shows(t, inboxOf(chat, filter), ({ status }) => status === "failed")).error.code, "invalid");
   }
 });

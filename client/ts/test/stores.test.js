@@ -11,9 +11,12 @@ import { group, offline, shows, started, textsOf, WatchedStorage } from "./store
 
 test("the inbox has ordered rows with last messages, data and unread counts", async (t) => {
   const { owner, user, conv } = await group(t, { data: { order: 7 } });
-  const chat = started(t, user);
-  const inbox = inboxOf(chat);
   const { seq } = await owner.send({ conv, text: "first" });
+  const other = client(t, user); // otherwise the inbox would report the delivery, which changes the row
+  await other.ready();
+  other.mark({ conv, delivered: seq });
+  await other.marksStored();
+  const inbox = inboxOf(started(t, user));
   const [row] = (await shows(t, inbox, ({ status }) => status === "live")).rows;
   assert.deepEqual([row.title, row.data, row.last.text, row.unread], ["Tea", { order: 7 }, "first", 1]);
 

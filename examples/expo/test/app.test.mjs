@@ -5,7 +5,7 @@ import { randomBytes } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import { test } from "node:test";
 import { setTimeout as poll } from "node:timers/promises";
-import { connect, directID, Files, Session, structureOf } from "@chatnode/client";
+import { connect, directID, Files, pollOf, Session, structureOf } from "@chatnode/client";
 import { WebSocket } from "ws";
 import { Phone } from "./phone.mjs";
 
@@ -230,6 +230,42 @@ for (const os of ["android", "ios"]) {
     });
   }
 }
+
+test("buttons and polls work", async (t) => {
+  const user = `ann-${randomBytes(4).toString("hex")}`;
+  const [person, bob, cat] = [phoneOf(t, "android", false), await partnerOf(t, user), await partnerOf(t, user)];
+  const { phone, until, press, type, see, shows } = person;
+  await signInAndChat(person, user, bob);
+  const { seq } = await bob.chat.send({ to: user, text: "Deploy?", buttons: [{ label: "Approve", value: "yes" }] });
+  await press("Approve");
+  await until("the click", async () => (await bob.received()).some((entry) => entry.target === seq && structureOf(entry).click === "yes"));
+  await bob.chat.editMessage(bob.conv, seq, { text: "Deployed", buttons: [] });
+  await until("the edit", () => shows("Deployed") && !phone.screen.find("Approve"));
+
+  const conv = `tea-${user}`;
+  await bob.chat.create({ conv, kind: "group", title: "Tea room", members: [user, cat.name].map((name) => ({ user: name, role: "writer" })) });
+  await press("Back");
+  await press("Tea room");
+  await press("Create a poll");
+  await type("Question", "Which tea?");
+  await type("Option 1", "Green");
+  await type("Option 2", "Black");
+  await press("Send");
+  await press("Green, 0 votes");
+  await press("Black, 0 votes");
+  await until("the replaced vote", () => phone.screen.find("Green, 0 votes") && phone.screen.find("Black, 1 vote"));
+  const stored = async () => {
+    const { entries, notes = [] } = await bob.chat.history(conv, { view: "messages" });
+    return entries.map((entry) => pollOf(entry, notes.find((note) => note.seq === entry.seq))).find(Boolean);
+  };
+  await until("the stored vote", async () => (await stored()).options[1].votes === 1);
+  await press("Close poll");
+  await see("cannot be reopened");
+  const confirmation = phone.screen.views().findLast(({ props }) => props.accessibilityLabel === "Close poll");
+  phone.screen.dispatch(confirmation.handle, "topClick", {});
+  await see("Closed · 1 vote");
+  assert.deepEqual([(await stored()).closed, phone.errors], [true, []]);
+});
 
 // TestExpo bundles the program of the React Native guide, and passes a token for its user.
 test("the guide's program works", { skip: !process.env.GUIDE_TOKEN }, async (t) => {

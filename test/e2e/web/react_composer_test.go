@@ -38,7 +38,7 @@ func reactMentions(w writer) {
 	shots(w.person, "react suggestions")
 	call[bool](w.person, "composingEnter", map[string]any{"isComposing": true})
 	w.presses("ArrowDown")
-	w.expects(reactBox, `document.getElementById(e.getAttribute("aria-activedescendant")).lastChild.textContent`, "u17")
+	w.expects(reactBox, `document.getElementById(e.getAttribute("aria-activedescendant")).querySelector("bdi").textContent`, "Sára Novak")
 	w.presses("Enter")
 	w.types("or @nobody")
 	call[string](w.person, "says", ".chatnode-hints", "Not notified")
@@ -49,7 +49,7 @@ func reactMentions(w writer) {
 	w.clicks("[role=option]")
 	w.types("and ")
 	w.presses("Enter", "Enter")
-	w.sent("Ask @bob and @u17 or @nobody", "bob", "u17")
+	w.sent("Ask @bob and @Sára Novak or @nobody", "bob", "u17")
 
 	w.types("@al")
 	w.presses("Escape")

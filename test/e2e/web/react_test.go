@@ -44,6 +44,8 @@ func TestReact(t *testing.T) {
 		{"conversations", reactConversations},
 		{"media", reactMedia},
 		{"encrypted by touch", reactEncrypted},
+		{"buttons and commands", reactButtons},
+		{"polls", reactPolls},
 		{"host page", reactHostPage},
 		{"blocked code", reactBlockedCode},
 		{"offline", reactOffline},

@@ -1,6 +1,7 @@
 import type { Client } from "../client.js";
 import { type Poll, type PollOption } from "../controls.js";
 import type { Button, NewPoll } from "../protocol.js";
+export { hasPolls } from "./has-polls.js";
 export declare const pollOptionsMax = 10;
 export declare const pollOptionLengthMax = 200;
 /**
@@ -11,8 +12,6 @@ export declare function pressButton(client: Client, conv: string, seq: number, b
 /** Votes for an option, or withdraws the user's vote for it. */
 export declare const toggleVote: (client: Client, conv: string, seq: number, { reaction, own }: PollOption) => Promise<unknown>;
 export declare const totalVotes: ({ options }: Poll) => number;
-/** Returns whether a conversation can have polls. */
-export declare const hasPolls: (conv: string, has: (feature: string) => boolean) => boolean;
 /** Returns the fields that a form shows: those that the user has filled, and an empty one for the next option. */
 export declare function optionFields(typed: readonly string[]): string[];
 /** Returns the message for a filled form, or undefined if that lacks the question or a second option. Repeated options count once. */

@@ -1,6 +1,6 @@
 import { clickButton } from "../controls.js";
-import { isPrivate } from "../message.js";
 import { perClient } from "../state/store.js";
+export { hasPolls } from "./has-polls.js";
 export const pollOptionsMax = 10;
 export const pollOptionLengthMax = 200;
 const repeatAfter = 2000; // ms
@@ -21,8 +21,6 @@ export async function pressButton(client, conv, seq, button) {
 /** Votes for an option, or withdraws the user's vote for it. */
 export const toggleVote = (client, conv, seq, { reaction, own }) => own ? client.removeReaction(conv, seq, reaction) : client.addReaction(conv, seq, reaction);
 export const totalVotes = ({ options }) => options.reduce((sum, { votes }) => sum + votes, 0);
-/** Returns whether a conversation can have polls. */
-export const hasPolls = (conv, has) => has("polls") && !isPrivate(conv);
 /** Returns the fields that a form shows: those that the user has filled, and an empty one for the next option. */
 export function optionFields(typed) {
     const last = typed.reduce((found, text, i) => (text ? i : found), 0);

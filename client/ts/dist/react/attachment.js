@@ -4,7 +4,6 @@ import { createContext, useCallback, useContext, useEffect, useRef, useState } f
 import { formatBytes } from "../media/file-size.js";
 import { boxOf, formatDuration, isVisual, kindOf } from "../media/kinds.js";
 import { cleanName } from "../media/prepare.js";
-import { paintBlur } from "../media/thumbhash.js";
 import { attachmentsOf } from "../media/uploads.js";
 import { useComponents } from "./config.js";
 import { Icon } from "./icon-button.js";
@@ -13,6 +12,8 @@ import { Link } from "./message-text.js";
 import { useChat } from "./provider.js";
 import { useFeature, useFormat } from "./settings.js";
 import { failureText, usePhoto, useSave } from "./use-media.js";
+/** The placeholder is optional, so its code loads on demand and a failure is ignored. */
+const paintPlaceholder = (canvas, hash) => import("../media/thumbhash.js").then(({ paintBlur }) => paintBlur(canvas, hash), () => { });
 const photoPixels = 280; // the longer side
 /** The photos and videos of the message, between which the viewer moves. */
 const Album = /* @__PURE__ */ createContext([]);
@@ -58,7 +59,7 @@ function Photo({ conv, ...file }) {
     const [open, setOpen] = useState(false);
     const { url, failure } = usePhoto(conv, file, { enabled: seen });
     const saving = useSave(conv, file);
-    const paint = useCallback((canvas) => void (canvas && paintBlur(canvas, blur)), [blur]);
+    const paint = useCallback((canvas) => void (canvas && paintPlaceholder(canvas, blur)), [blur]);
     useEffect(() => {
         if (seen || !globalThis.IntersectionObserver)
             return setSeen(true);

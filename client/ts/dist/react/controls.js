@@ -15,9 +15,8 @@ export function MessageButtons({ conv, message }) {
 }
 export function PollOptions({ conv, message }) {
     const format = useFormat();
-    const { vote, close, error } = useControls(conv, message);
+    const { poll, vote, close, error } = useControls(conv, message);
     const [closing, setClosing] = useState(); // kept, because the poll may be closed before the response arrives
-    const { poll } = message;
     if (!poll)
         return null;
     const total = totalVotes(poll);

@@ -1,5 +1,5 @@
 import { type ComponentProps, type ReactElement, type ReactNode, type RefObject } from "react";
-interface OverlayProps {
+export interface OverlayProps {
     className?: string;
     /** Called for Escape and for a click outside. */
     onClose(this: void): void;
@@ -14,11 +14,3 @@ export declare function useModal(onClose: () => void): ComponentProps<"dialog"> 
 export declare function Dialog({ title, className, onClose, children }: OverlayProps & {
     title: string;
 }): ReactElement;
-/** The props of {@link Popover}. */
-export interface PopoverProps extends OverlayProps {
-    anchor: Element;
-    label: string;
-}
-/** A small modal panel below its anchor, or above it if there is no room below. */
-export declare function Popover({ anchor, label, className, onClose, children }: PopoverProps): ReactElement;
-export {};

@@ -5,7 +5,6 @@ import { useLayoutEffect, useRef } from "react";
 import { IconButton } from "./icon-button.js";
 import { useFormat } from "./settings.js";
 import { useEscape } from "./use-escape.js";
-const margin = 8; // px between a popover and the edge of the window
 /** Returns the props of a modal `dialog` element, which returns the focus to its opener when it unmounts. */
 export function useModal(onClose) {
     const ref = useRef(null);
@@ -36,24 +35,4 @@ export function useModal(onClose) {
 export function Dialog({ title, className = "", onClose, children }) {
     const format = useFormat();
     return (_jsxs("dialog", { ...useModal(onClose), className: `chatnode chatnode-dialog ${className}`, dir: format.dir, "aria-label": title, children: [_jsxs("div", { className: "chatnode-header", children: [_jsx("h2", { className: "chatnode-reset", children: _jsx("span", { dir: "auto", children: title }) }), _jsx(IconButton, { icon: "close", label: format.text("close"), onClick: onClose })] }), _jsx("div", { className: "chatnode-dialog-body", children: children })] }));
-}
-/** A small modal panel below its anchor, or above it if there is no room below. */
-export function Popover({ anchor, label, className = "", onClose, children }) {
-    const modal = useModal(onClose);
-    useLayoutEffect(() => {
-        const panel = modal.ref.current;
-        const place = () => {
-            const { left, right, top, bottom } = anchor.getBoundingClientRect();
-            const { offsetWidth: width, offsetHeight: height } = panel;
-            const within = (start, room) => `${Math.max(margin, Math.min(start, room - margin))}px`;
-            panel.style.left = within(left + right > innerWidth ? right - width : left, innerWidth - width);
-            panel.style.top = within(bottom + height + margin > innerHeight ? top - height : bottom, innerHeight - height);
-        };
-        place();
-        const observer = new ResizeObserver(place);
-        for (const element of [panel, document.documentElement])
-            observer.observe(element);
-        return () => observer.disconnect();
-    }, [anchor, modal.ref]);
-    return _jsx("dialog", { ...modal, className: `chatnode chatnode-popover ${className}`, "aria-label": label, children: children });
 }

@@ -1,11 +1,12 @@
 import type { ButtonHTMLAttributes, ReactElement } from "react";
 declare const paths: {
+    block?: string | undefined;
+    poll?: string | undefined;
     archive: string;
     at: string;
     attach: string;
     back: string;
     bell: string;
-    block: string;
     check: string;
     close: string;
     compose: string;
@@ -25,7 +26,6 @@ declare const paths: {
     pause: string;
     pin: string;
     play: string;
-    poll: string;
     reply: string;
     search: string;
     send: string;

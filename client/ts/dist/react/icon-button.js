@@ -1,11 +1,16 @@
 import { jsx as _jsx } from "react/jsx-runtime";
+// The released declaration of `paths` may gain only optional properties, so new icons belong here.
+const addedPaths = {
+    block: "M10 17a7 7 0 1 0 0-14 7 7 0 0 0 0 14zM5 5l10 10",
+    poll: "M4 5.5h8M4 10h12M4 14.5h5",
+};
 const paths = {
+    ...addedPaths,
     archive: "M3 4h14v3.5H3zM4.5 7.5V16h11V7.5M8 10.5h4",
     at: "M13 10a3 3 0 1 1-6 0 3 3 0 0 1 6 0zm0 0v1.2a2 2 0 0 0 4 0V10a7 7 0 1 0-2.8 5.6",
     attach: "M10 4v12M4 10h12",
     back: "M12 4 6 10l6 6",
     bell: "M4.5 13.5h11L14 11.5V9a4 4 0 1 0-8 0v2.5zM8.5 16h3",
-    block: "M10 17a7 7 0 1 0 0-14 7 7 0 0 0 0 14zM5 5l10 10",
     check: "M4.5 10.5 8.5 14.5 16 6",
     close: "M5 5l10 10M15 5 5 15",
     compose: "M10 4H5.5A1.5 1.5 0 0 0 4 5.5v9A1.5 1.5 0 0 0 5.5 16h9a1.5 1.5 0 0 0 1.5-1.5V10M8.5 11.5 16 4",
@@ -25,7 +30,6 @@ const paths = {
     pause: "M7 4.5v11M13 4.5v11",
     pin: "M7 3.5h6M8 3.5V9l-2.5 2.5h9L12 9V3.5M10 11.5V17",
     play: "M6.5 4v12L16 10z",
-    poll: "M4 5.5h8M4 10h12M4 14.5h5",
     reply: "M7.5 5 3.5 9l4 4M4 9h7a5 5 0 0 1 5 5v1",
     search: "M9 15A6 6 0 1 0 9 3a6 6 0 0 0 0 12zM13.5 13.5 17 17",
     send: "M10 16V4M4.5 9.5 10 4l5.5 5.5",
@@ -35,7 +39,7 @@ const paths = {
     trash: "M4 6h12M8 6V4h4v2M5.5 6l.7 10h7.6l.7-10M8.5 9v4M11.5 9v4",
     users: "M7.5 10a2.6 2.6 0 1 0 0-5.2 2.6 2.6 0 0 0 0 5.2zM2.5 16c.4-2.6 2.4-4 5-4s4.6 1.4 5 4M12.5 5a2.6 2.6 0 0 1 0 5M14.5 12.3c1.7.6 2.7 1.9 3 3.7",
 };
-const directional = ["back", "next", "reply", "thread", "exit"];
+const directional = ["back", "next", "reply", "thread", "exit", "poll"];
 /** An icon. Screen readers skip it unless it has a label. */
 export function Icon({ icon, label }) {
     const meaning = label ? { role: "img", "aria-label": label } : { "aria-hidden": true };

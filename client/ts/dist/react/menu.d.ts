@@ -1,5 +1,5 @@
 import type { ReactElement } from "react";
-import { type PopoverProps } from "./dialog.js";
+import { type PopoverProps } from "./popover.js";
 import { type IconName } from "./icon-button.js";
 /** One action of a {@link Menu}. */
 export interface MenuItem {

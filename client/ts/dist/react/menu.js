@@ -1,6 +1,6 @@
 "use client";
 import { jsx as _jsx, jsxs as _jsxs } from "react/jsx-runtime";
-import { Popover } from "./dialog.js";
+import { Popover } from "./popover.js";
 import { Icon } from "./icon-button.js";
 /** A popover with actions. It skips the items that are false, and shows its children above the others. */
 export function Menu({ items, children, ...popover }) {

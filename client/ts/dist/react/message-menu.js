@@ -1,7 +1,7 @@
 "use client";
 import { jsx as _jsx, jsxs as _jsxs } from "react/jsx-runtime";
 import { sameReaction } from "../reactions.js";
-import { Popover } from "./dialog.js";
+import { Popover } from "./popover.js";
 import { Emoji } from "./emoji.js";
 import { Icon } from "./icon-button.js";
 import { Menu } from "./menu.js";

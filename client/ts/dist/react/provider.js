@@ -38,7 +38,7 @@ export function ChatProvider({ children, ...props }) {
     }, [held]);
     return createElement(ClientContext.Provider, { value: client, key: held.generation }, children);
 }
-function provide({ url, token, client: _, ...options }, identity, old) {
+function provide({ url, token, client: _client, ...options }, identity, old) {
     const replacesUser = !!identity && !!old?.signedIn && identity !== old.signedIn;
     const common = { identity, signedIn: identity ?? old?.signedIn, generation: (old?.generation ?? 0) + Number(replacesUser) };
     if (typeof identity === "object")

@@ -2,7 +2,7 @@
 import { Fragment as _Fragment, jsx as _jsx, jsxs as _jsxs } from "react/jsx-runtime";
 import { memo, useState } from "react";
 import { emojiLabel, onPickerKey } from "../emoji/sections.js";
-import { Popover } from "./dialog.js";
+import { Popover } from "./popover.js";
 import { Emoji } from "./emoji.js";
 import { useFormat } from "./settings.js";
 import { useEmojiSearch } from "./use-emoji-search.js";

@@ -41,8 +41,6 @@ export declare const defaultTexts: {
     writeReply: string;
     send: string;
     attach: string;
-    attachFile: string;
-    camera: string;
     removeFile: string;
     download: string;
     downloadFailed: string;
@@ -92,6 +90,8 @@ export declare const defaultTexts: {
     pollVotes?: Plural | undefined;
     closePoll?: string | undefined;
     closePollWarning?: string | undefined;
+    attachFile?: string | undefined;
+    camera?: string | undefined;
     dropHere?: string | undefined;
     originalQuality?: string | undefined;
     splitIntoMessages?: Plural | undefined;

@@ -10,7 +10,7 @@ import { sendDraft, showsTyping } from "../compose/send.js";
 import { begunMention } from "../compose/suggestions.js";
 import { structureOf } from "../message.js";
 import { repliesOf } from "../timeline.js";
-import { hasPolls } from "../messages/controls.js";
+import { hasPolls } from "../messages/has-polls.js";
 import { useChat } from "./provider.js";
 import { useFeature } from "./settings.js";
 import { useDraft } from "./use-draft.js";

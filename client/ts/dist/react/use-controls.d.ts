@@ -1,4 +1,4 @@
-import { type PollOption } from "../controls.js";
+import { type Poll, type PollOption } from "../controls.js";
 import type { ChatError } from "../errors.js";
 import type { Button } from "../protocol.js";
 import type { TimelineMessage } from "../state/snapshot.js";
@@ -12,14 +12,16 @@ export interface Controls {
     click?(this: void, button: Button): void;
     /** The value of the button that the user has last clicked here. */
     clicked?: string;
-    /** Votes for an option, or withdraws the vote. */
+    /** The message's poll, including the user's votes that the server has not confirmed yet. */
+    poll?: Poll;
+    /** Votes for an option of `poll`, or withdraws the vote. */
     vote?(this: void, option: PollOption): void;
     close?(this: void): Promise<unknown>;
     /** Why the last vote failed. A failed click is in the outbox. */
     error?: ChatError;
 }
 /** Returns the actions for a message's `buttons` and `poll`. */
-export declare function useControls(conv: string, { seq, sender, poll }: TimelineMessage): Controls;
+export declare function useControls(conv: string, message: TimelineMessage): Controls;
 /** The props of `NewPoll`. */
 export interface NewPollProps {
     conv: string;

@@ -1,22 +1,51 @@
 "use client";
-import { useState } from "react";
+import { useEffect, useRef, useState } from "react";
 import { closePoll } from "../controls.js";
 import { optionFields, pollMessage, pressButton, toggleVote } from "../messages/controls.js";
 import { destinationOf } from "../names.js";
 import { useChat } from "./provider.js";
 import { usePermissions } from "./use-permissions.js";
 /** Returns the actions for a message's `buttons` and `poll`. */
-export function useControls(conv, { seq, sender, poll }) {
+export function useControls(conv, message) {
     const chat = useChat();
     const may = usePermissions(conv);
-    const [state, setState] = useState({});
+    const [clicked, setClicked] = useState();
+    const { poll, vote, error } = useVotes(conv, message);
     const open = may.react && !!poll && !poll.closed;
     return {
-        ...state,
-        click: may.reply ? (button) => void pressButton(chat, conv, seq, button).then((stored) => stored && setState({ clicked: button.value })) : undefined,
-        vote: open ? (option) => void toggleVote(chat, conv, seq, option).then(() => setState({}), (error) => setState({ error })) : undefined,
-        close: open && sender === chat.user ? () => closePoll(chat, conv, seq) : undefined,
+        poll, clicked, error,
+        click: may.reply ? (button) => void pressButton(chat, conv, message.seq, button).then((stored) => stored && setClicked(button.value)) : undefined,
+        vote: open ? vote : undefined,
+        close: open && message.sender === chat.user ? () => closePoll(chat, conv, message.seq) : undefined,
     };
+}
+/** Shows votes at once, and sends them in order. */
+function useVotes(conv, message) {
+    const chat = useChat();
+    const [toggles, setToggles] = useState([]);
+    const [error, setError] = useState();
+    const latest = useRef(message);
+    const queue = useRef(undefined);
+    useEffect(() => void (latest.current = message));
+    const waiting = toggles.filter(({ confirmedAt = message }) => confirmedAt === message);
+    const vote = (option) => {
+        const next = { option };
+        setToggles([...waiting, next]);
+        setError(undefined);
+        queue.current = Promise.resolve(queue.current).then(() => toggleVote(chat, conv, message.seq, option)).then(() => (next.confirmedAt = latest.current), (failure) => {
+            setToggles((all) => all.filter((one) => one !== next));
+            setError(failure);
+        });
+    };
+    return { poll: message.poll && waiting.reduce(withToggle, message.poll), vote, error };
+}
+/** Returns a poll after a toggle. It changes nothing if the poll already has the result. */
+function withToggle(poll, { option: toggled }) {
+    const options = poll.options.map((option) => {
+        const own = option.reaction === toggled.reaction ? !toggled.own : option.own && (poll.multiple || toggled.own);
+        return { ...option, own, votes: option.votes + Number(own) - Number(option.own) };
+    });
+    return { ...poll, options };
 }
 export function usePollForm(conv, root = 0) {
     const chat = useChat();

@@ -1,9 +1,10 @@
 // What the user interfaces share about buttons and polls.
 import type { Client } from "../client.js";
 import { clickButton, type Poll, type PollOption } from "../controls.js";
-import { isPrivate } from "../message.js";
 import type { Button, NewPoll } from "../protocol.js";
 import { perClient } from "../state/store.js";
+
+export { hasPolls } from "./has-polls.js";
 
 export const pollOptionsMax = 10;
 export const pollOptionLengthMax = 200;
@@ -29,9 +30,6 @@ export const toggleVote = (client: Client, conv: string, seq: number, { reaction
   own ? client.removeReaction(conv, seq, reaction) : client.addReaction(conv, seq, reaction);
 
 export const totalVotes = ({ options }: Poll): number => options.reduce((sum, { votes }) => sum + votes, 0);
-
-/** Returns whether a conversation can have polls. */
-export const hasPolls = (conv: string, has: (feature: string) => boolean): boolean => has("polls") && !isPrivate(conv);
 
 /** Returns the fields that a form shows: those that the user has filled, and an empty one for the next option. */
 export function optionFields(typed: readonly string[]): string[] {

@@ -39,10 +39,9 @@ export function MessageButtons({ conv, message }: ControlsProps): ReactElement |
 export function PollOptions({ conv, message }: ControlsProps): ReactElement | null {
   const format = useFormat();
   const colors = useColors();
-  const { vote, close, error } = useControls(conv, message);
+  const { poll, vote, close, error } = useControls(conv, message);
   const [closing, setClosing] = useState<typeof close>(); // kept, because the poll may be closed before the response arrives
   const done = () => setClosing(undefined);
-  const { poll } = message;
   if (!poll) return null;
   const total = totalVotes(poll);
   const state = format.text(poll.closed ? "pollClosed" : poll.multiple ? "pollChooseAny" : "pollChooseOne");

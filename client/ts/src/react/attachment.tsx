@@ -5,7 +5,6 @@ import type { FileUpload } from "../media/file-upload.js";
 import { formatBytes } from "../media/file-size.js";
 import { boxOf, formatDuration, isVisual, kindOf } from "../media/kinds.js";
 import { cleanName } from "../media/prepare.js";
-import { paintBlur } from "../media/thumbhash.js";
 import { attachmentsOf, type MessageFile } from "../media/uploads.js";
 import type { Outgoing } from "../message.js";
 import type { Attachment as Attached } from "../protocol.js";
@@ -17,6 +16,10 @@ import { Link } from "./message-text.js";
 import { useChat } from "./provider.js";
 import { useFeature, useFormat } from "./settings.js";
 import { failureText, usePhoto, useSave } from "./use-media.js";
+
+/** The placeholder is optional, so its code loads on demand and a failure is ignored. */
+const paintPlaceholder = (canvas: HTMLCanvasElement, hash: string) =>
+  import("../media/thumbhash.js").then(({ paintBlur }) => paintBlur(canvas, hash), () => {});
 
 const photoPixels = 280; // the longer side
 
@@ -95,7 +98,7 @@ function Photo({ conv, ...file }: AttachmentProps): ReactElement {
   const [open, setOpen] = useState(false);
   const { url, failure } = usePhoto(conv, file, { enabled: seen });
   const saving = useSave(conv, file);
-  const paint = useCallback((canvas: HTMLCanvasElement | null) => void (canvas && paintBlur(canvas, blur!)), [blur]);
+  const paint = useCallback((canvas: HTMLCanvasElement | null) => void (canvas && paintPlaceholder(canvas, blur!)), [blur]);
   useEffect(() => {
     if (seen || !globalThis.IntersectionObserver) return setSeen(true);
     const near = { root: button.current!.closest(".chatnode-scroller"), rootMargin: "600px" };

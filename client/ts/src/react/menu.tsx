@@ -1,6 +1,6 @@
 "use client";
 import type { KeyboardEvent, ReactElement } from "react";
-import { Popover, type PopoverProps } from "./dialog.js";
+import { Popover, type PopoverProps } from "./popover.js";
 import { Icon, type IconName } from "./icon-button.js";
 
 /** One action of a {@link Menu}. */

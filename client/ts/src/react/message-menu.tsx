@@ -3,7 +3,7 @@ import type { ReactElement } from "react";
 import type { MessageAction } from "../messages/actions.js";
 import { sameReaction } from "../reactions.js";
 import type { TimelineMessage } from "../state/snapshot.js";
-import { Popover } from "./dialog.js";
+import { Popover } from "./popover.js";
 import { Emoji } from "./emoji.js";
 import { Icon } from "./icon-button.js";
 import { Menu, type MenuItem } from "./menu.js";

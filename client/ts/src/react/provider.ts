@@ -87,7 +87,7 @@ interface Provided {
   latest?: Pick<ClientOptions, "token">;
 }
 
-function provide({ url, token, client: _, ...options }: ConnectionProps, identity: Provided["identity"], old?: Provided): Provided {
+function provide({ url, token, client: _client, ...options }: ConnectionProps, identity: Provided["identity"], old?: Provided): Provided {
   const replacesUser = !!identity && !!old?.signedIn && identity !== old.signedIn;
   const common = { identity, signedIn: identity ?? old?.signedIn, generation: (old?.generation ?? 0) + Number(replacesUser) };
   if (typeof identity === "object") return { ...common, client: identity };

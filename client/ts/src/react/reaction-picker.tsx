@@ -1,7 +1,7 @@
 "use client";
 import { memo, useState, type MouseEvent, type ReactElement } from "react";
 import { emojiLabel, onPickerKey, type EmojiSection } from "../emoji/sections.js";
-import { Popover } from "./dialog.js";
+import { Popover } from "./popover.js";
 import { Emoji } from "./emoji.js";
 import { useFormat } from "./settings.js";
 import { useEmojiSearch } from "./use-emoji-search.js";

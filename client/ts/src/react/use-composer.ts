@@ -15,7 +15,7 @@ import { structureOf } from "../message.js";
 import type { LinkPreview } from "../protocol.js";
 import type { TimelineMessage } from "../state/snapshot.js";
 import { repliesOf } from "../timeline.js";
-import { hasPolls } from "../messages/controls.js";
+import { hasPolls } from "../messages/has-polls.js";
 import { useChat } from "./provider.js";
 import { useFeature } from "./settings.js";
 import { useDraft } from "./use-draft.js";

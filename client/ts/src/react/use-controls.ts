@@ -1,6 +1,6 @@
 "use client";
-import { useState } from "react";
-import { closePoll, type PollOption } from "../controls.js";
+import { useEffect, useRef, useState } from "react";
+import { closePoll, type Poll, type PollOption } from "../controls.js";
 import type { ChatError } from "../errors.js";
 import { optionFields, pollMessage, pressButton, toggleVote } from "../messages/controls.js";
 import { destinationOf } from "../names.js";
@@ -20,7 +20,9 @@ export interface Controls {
   click?(this: void, button: Button): void;
   /** The value of the button that the user has last clicked here. */
   clicked?: string;
-  /** Votes for an option, or withdraws the vote. */
+  /** The message's poll, including the user's votes that the server has not confirmed yet. */
+  poll?: Poll;
+  /** Votes for an option of `poll`, or withdraws the vote. */
   vote?(this: void, option: PollOption): void;
   close?(this: void): Promise<unknown>;
   /** Why the last vote failed. A failed click is in the outbox. */
@@ -28,17 +30,57 @@ export interface Controls {
 }
 
 /** Returns the actions for a message's `buttons` and `poll`. */
-export function useControls(conv: string, { seq, sender, poll }: TimelineMessage): Controls {
+export function useControls(conv: string, message: TimelineMessage): Controls {
   const chat = useChat();
   const may = usePermissions(conv);
-  const [state, setState] = useState<Pick<Controls, "clicked" | "error">>({});
+  const [clicked, setClicked] = useState<string>();
+  const { poll, vote, error } = useVotes(conv, message);
   const open = may.react && !!poll && !poll.closed;
   return {
-    ...state,
-    click: may.reply ? (button) => void pressButton(chat, conv, seq, button).then((stored) => stored && setState({ clicked: button.value })) : undefined,
-    vote: open ? (option) => void toggleVote(chat, conv, seq, option).then(() => setState({}), (error: ChatError) => setState({ error })) : undefined,
-    close: open && sender === chat.user ? () => closePoll(chat, conv, seq) : undefined,
+    poll, clicked, error,
+    click: may.reply ? (button) => void pressButton(chat, conv, message.seq, button).then((stored) => stored && setClicked(button.value)) : undefined,
+    vote: open ? vote : undefined,
+    close: open && message.sender === chat.user ? () => closePoll(chat, conv, message.seq) : undefined,
   };
+}
+
+interface Toggle {
+  option: PollOption;
+  /** The message when the server confirmed the vote, which may precede its entry. The message's next version replaces the toggle. */
+  confirmedAt?: TimelineMessage;
+}
+
+/** Shows votes at once, and sends them in order. */
+function useVotes(conv: string, message: TimelineMessage) {
+  const chat = useChat();
+  const [toggles, setToggles] = useState<Toggle[]>([]);
+  const [error, setError] = useState<ChatError>();
+  const latest = useRef(message);
+  const queue = useRef<Promise<unknown>>(undefined);
+  useEffect(() => void (latest.current = message));
+  const waiting = toggles.filter(({ confirmedAt = message }) => confirmedAt === message);
+  const vote = (option: PollOption) => {
+    const next: Toggle = { option };
+    setToggles([...waiting, next]);
+    setError(undefined);
+    queue.current = Promise.resolve(queue.current).then(() => toggleVote(chat, conv, message.seq, option)).then(
+      () => (next.confirmedAt = latest.current),
+      (failure: ChatError) => {
+        setToggles((all) => all.filter((one) => one !== next));
+        setError(failure);
+      },
+    );
+  };
+  return { poll: message.poll && waiting.reduce(withToggle, message.poll), vote, error };
+}
+
+/** Returns a poll after a toggle. It changes nothing if the poll already has the result. */
+function withToggle(poll: Poll, { option: toggled }: Toggle): Poll {
+  const options = poll.options.map((option) => {
+    const own = option.reaction === toggled.reaction ? !toggled.own : option.own && (poll.multiple || toggled.own);
+    return { ...option, own, votes: option.votes + Number(own) - Number(option.own) };
+  });
+  return { ...poll, options };
 }
 
 /** The props of `NewPoll`. */

@@ -352,6 +352,8 @@ export const texts = {
     },
     "closePoll": "Umfrage beenden",
     "closePollWarning": "Danach kann niemand mehr abstimmen, und die Umfrage lässt sich nicht wieder öffnen.",
+    "attachFile": "Datei anhängen",
+    "camera": "Kamera",
     "dropHere": "Dateien hier ablegen",
     "originalQuality": "Originalqualität ({size})",
     "splitIntoMessages": {
@@ -429,8 +431,6 @@ export const texts = {
     "writeReply": "Antwort schreiben",
     "send": "Senden",
     "attach": "Dateien anhängen",
-    "attachFile": "Datei anhängen",
-    "camera": "Kamera",
     "removeFile": "{name} entfernen",
     "download": "{name} herunterladen",
     "downloadFailed": "Der Download ist fehlgeschlagen.",

@@ -40,8 +40,6 @@ export declare const commonTexts: {
     writeReply: string;
     send: string;
     attach: string;
-    attachFile: string;
-    camera: string;
     removeFile: string;
     download: string;
     downloadFailed: string;

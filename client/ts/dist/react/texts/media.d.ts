@@ -1,6 +1,8 @@
 import type { Plural } from "./plural.js";
 /** The English texts of attachments. */
 export declare const mediaTexts: {
+    attachFile: string;
+    camera: string;
     dropHere: string;
     originalQuality: string;
     splitIntoMessages: Plural;

@@ -433,6 +433,8 @@ export const texts: object = {
   },
   "closePoll": "إغلاق الاستطلاع",
   "closePollWarning": "لن يتمكن أحد من التصويت بعد ذلك، ولا يمكن إعادة فتح الاستطلاع.",
+  "attachFile": "إرفاق ملف",
+  "camera": "الكاميرا",
   "dropHere": "أفلت الملفات هنا",
   "originalQuality": "الجودة الأصلية ({size})",
   "splitIntoMessages": {
@@ -526,8 +528,6 @@ export const texts: object = {
   "writeReply": "اكتب ردًا",
   "send": "إرسال",
   "attach": "إرفاق ملفات",
-  "attachFile": "إرفاق ملف",
-  "camera": "الكاميرا",
   "removeFile": "إزالة {name}",
   "download": "تنزيل {name}",
   "downloadFailed": "فشل التنزيل.",

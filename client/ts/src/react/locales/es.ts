@@ -372,6 +372,8 @@ export const texts: object = {
   },
   "closePoll": "Cerrar encuesta",
   "closePollWarning": "Después nadie podrá votar y la encuesta no se podrá reabrir.",
+  "attachFile": "Adjuntar un archivo",
+  "camera": "Cámara",
   "dropHere": "Suelta los archivos aquí",
   "originalQuality": "Calidad original ({size})",
   "splitIntoMessages": {
@@ -451,8 +453,6 @@ export const texts: object = {
   "writeReply": "Escribe una respuesta",
   "send": "Enviar",
   "attach": "Adjuntar archivos",
-  "attachFile": "Adjuntar un archivo",
-  "camera": "Cámara",
   "removeFile": "Quitar {name}",
   "download": "Descargar {name}",
   "downloadFailed": "No se pudo descargar.",

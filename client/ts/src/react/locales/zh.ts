@@ -327,6 +327,8 @@ export const texts: object = {
   },
   "closePoll": "结束投票",
   "closePollWarning": "结束后将无法再投票，也无法重新开启。",
+  "attachFile": "添加附件",
+  "camera": "相机",
   "dropHere": "将文件拖放到此处",
   "originalQuality": "原图（{size}）",
   "splitIntoMessages": {
@@ -396,8 +398,6 @@ export const texts: object = {
   "writeReply": "输入回复",
   "send": "发送",
   "attach": "添加附件",
-  "attachFile": "添加附件",
-  "camera": "相机",
   "removeFile": "移除 {name}",
   "download": "下载 {name}",
   "downloadFailed": "下载失败。",

@@ -41,8 +41,6 @@ export const commonTexts = {
   writeReply: "Write a reply",
   send: "Send",
   attach: "Attach files",
-  attachFile: "Attach a file",
-  camera: "Camera",
   removeFile: "Remove {name}",
   download: "Download {name}",
   downloadFailed: "The download failed.",

@@ -2,6 +2,8 @@ import type { Plural } from "./plural.js";
 
 /** The English texts of attachments. */
 export const mediaTexts = {
+  attachFile: "Attach a file",
+  camera: "Camera",
   dropHere: "Drop files here",
   originalQuality: "Original quality ({size})",
   splitIntoMessages: { one: "These files will be sent as {count} message.", other: "These files will be sent as {count} messages." } as Plural,
