@@ -66,7 +66,11 @@ func (f *FeedFilter) Nested() bool {
 
 func checkConditions(fields map[string]any) error {
 	for name, value := range fields {
-		if nested, _ := value.(map[string]any); len(nested) > 0 {
+		nested, _ := value.(map[string]any)
+		if slices.ContainsFunc(slices.Collect(maps.Keys(nested)), func(key string) bool { return strings.HasPrefix(key, "$") }) {
+			return invalid(fmt.Sprintf("operators such as $ne are not supported; give the data field %.64q a list of the values that it may have", name))
+		}
+		if len(nested) > 0 {
 			if err := checkConditions(nested); err != nil {
 				return err
 			}

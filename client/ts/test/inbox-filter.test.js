@@ -98,7 +98,8 @@ test("the SDK filters the whole list if the server cannot, and rejects invalid f
   await lists(t, chat, open, "ab");
   assert.ok(received.has("c"));
   await assert.rejects(chat.feed({ filter: open }), /level 7/);
-  for (const filter of [{ status: "open" }, { kind: "ticket" }, { data: { status: [{ id: 1 }] } }, { data: { status: "x".repeat(1024) } }]) {
+  const invalidData = [{ $ne: "open" }, [{ id: 1 }], "x".repeat(1024)].map((status) => ({ data: { status } }));
+  for (const filter of [{ status: "open" }, { kind: "ticket" }, ...invalidData]) {
     assert.equal((await shows(t, inboxOf(chat, filter), ({ status }) => status === "failed")).error.code, "invalid");
   }
 });

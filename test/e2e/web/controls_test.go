@@ -3,6 +3,7 @@
 package web
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/chatnode/chatnode/chat"
@@ -26,6 +27,13 @@ func TestControls(t *testing.T) {
 	call[bool](ann, "press", ".choices button", "Order <b>two</b> kilograms")
 	call[string](ann, "says", ".replies", "1 reply")
 	w.expects(".talk .msg", "e.dataset.seq", "2") // the click stays in the thread
+	w.load("/thread/2")
+	call[bool](ann, "hover", ".side .mine .bubble", "Order")
+	w.clicks(`.side .acts [aria-label="More"]`)
+	if menu := call[string](ann, "says", ".menu", "Delete"); strings.Contains(menu, "Edit") {
+		t.Errorf("a click can be edited: %s", menu)
+	}
+	w.load("")
 
 	w.submits(talkBox, "/poll Which tea?")
 	call[bool](ann, "fill", "#poll-option-0", "Green")

@@ -8,10 +8,12 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
 
+	"github.com/chromedp/cdproto/target"
 	"github.com/chromedp/chromedp"
 
 	"github.com/chatnode/chatnode/chat"
@@ -40,17 +42,17 @@ func (p *person) chatFrame() *person {
 	p.t.Helper()
 	run[bool](p, `person.until(() => !!`+inWidget+`("button.ready"))`)
 	address := run[string](p, inWidget+`("iframe").src`)
-	frame := &person{t: p.t, window: p.window}
+	var id target.ID
 	clustertest.Until(p.t, "the browser lists the frame", func() error {
 		targets, err := chromedp.Targets(p.ctx)
-		for _, target := range targets {
-			if target.Type == "iframe" && target.URL == address {
-				frame.ctx, frame.close = browsertest.NewTab(p.ctx, p.t, chromedp.WithTargetID(target.TargetID), chromedp.WithDetachOnCancel())
-				return nil
-			}
+		if i := slices.IndexFunc(targets, func(info *target.Info) bool { return info.Type == "iframe" && info.URL == address }); i >= 0 {
+			id = targets[i].TargetID
+			return nil
 		}
 		return errors.Join(err, errors.New("not yet"))
 	})
+	ctx, cancel := browsertest.NewTab(p.ctx, p.t, chromedp.WithTargetID(id), chromedp.WithDetachOnCancel())
+	frame := &person{p.t, ctx, cancel, p.window}
 	frame.attach()
 	return frame
 }
@@ -116,6 +118,10 @@ func TestScriptTag(t *testing.T) {
 	}
 	bob := page.openChat()
 	call[string](bob, "focused", "Message to Chat")
+	call[string](bob, "says", ".void", "No messages yet")
+	if run[bool](bob, `!!person.find(".day, .system")`) {
+		t.Error("an empty chat shows when it was created")
+	}
 	call[bool](bob, "write", "Is anyone there?")
 	call[string](bob, "says", ".mine", "Is anyone there?")
 	if cookie := run[string](bob, `document.cookie = "a=b; SameSite=None; Secure"; document.cookie`); cookie != "" || s.tokens.Load() != 1 {

@@ -169,7 +169,9 @@ func tour(v visitor) {
 // usesTheScriptTag opens the chat on another site, and writes in its frame, which must have the focus.
 func usesTheScriptTag(v visitor) {
 	s := startEmbeddingSite(v.t)
-	launcherSays := func(label string) { v.await(fmt.Sprintf(`person.until(() => %s("button").ariaLabel === %q)`, inWidget, label)) }
+	launcherSays := func(label string) {
+		v.await(fmt.Sprintf(`person.until(() => %s("button").ariaLabel === %q)`, inWidget, label))
+	}
 	v.visit(s.url)
 	launcherSays("Open chat")
 	v.await(inWidget + `("button").focus()`)

@@ -1,11 +1,16 @@
 import { isPrivate, structureOf } from "../message.js";
 import { countReaction, sameReaction } from "../reactions.js";
+/** Returns whether the author of a message may change its text. A forward, a poll and a click must stay as they were sent. */
+export function isEditable(entry) {
+    const { forward, poll, click } = structureOf(entry);
+    return !(forward || poll || click);
+}
 /** Returns the actions that a message offers to the user `me`, in the order of a menu. */
-export function offeredActions({ sender, deleted, text, entry, poll }, may, me) {
+export function offeredActions({ sender, deleted, text, entry }, may, me) {
     if (deleted)
         return [];
     const own = sender === me;
-    const editable = !!entry && !poll && !structureOf(entry).forward && !entry.unreadable;
+    const editable = !!entry && isEditable(entry) && !entry.unreadable;
     const offered = {
         react: may.react,
         quote: may.reply,

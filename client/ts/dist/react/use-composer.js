@@ -8,8 +8,8 @@ import { linkToPreview, previewLookup, shownPreview } from "../compose/link-prev
 import { charactersLeft, composeText, saveEdit } from "../compose/outgoing.js";
 import { sendDraft, showsTyping } from "../compose/send.js";
 import { begunMention } from "../compose/suggestions.js";
-import { structureOf } from "../message.js";
 import { repliesOf } from "../timeline.js";
+import { isEditable } from "../messages/actions.js";
 import { hasPolls } from "../messages/has-polls.js";
 import { useChat } from "./provider.js";
 import { useFeature } from "./settings.js";
@@ -85,7 +85,7 @@ export function useComposer(conv, root = 0) {
         cancel: () => draft.cancel(),
         editLast() {
             const last = timeline.messages.filter(({ sender, deleted }) => sender === chat.user && !deleted).pop();
-            if (edits && may.reply && !timeline.hasNewer && last?.entry && !last.poll && !structureOf(last.entry).forward)
+            if (edits && may.reply && !timeline.hasNewer && last?.entry && isEditable(last.entry))
                 draft.startEdit(last);
         },
         conflict: edit || !other ? undefined : hideChannelLinks(other.text),

@@ -15,6 +15,8 @@ export function errorIn(filter) {
     const unknown = Object.keys(filter).find((name) => !/^(unread|kind|data|convs)$/.test(name));
     const isValid = (condition) => {
         const values = isObject(condition) ? Object.values(condition) : [condition].flat();
+        if (isObject(condition) && Object.keys(condition).some((name) => name[0] === "$"))
+            return false; // an operator, such as $ne
         return values.length > 0 && values.every(isObject(condition) ? isValid : (value) => value === null || typeof value !== "object");
     };
     const invalid = (problem) => new ChatError("invalid", `invalid inbox filter: ${problem}`);
@@ -23,7 +25,7 @@ export function errorIn(filter) {
     if (!/^(direct|group|channel)$/.test(kind))
         return invalid("kind must be direct, group or channel");
     if (!Object.values(data).every(isValid))
-        return invalid("data values must be scalars, non-empty lists of scalars, or objects with such values");
+        return invalid("data values must be scalars, non-empty lists of scalars, or objects with such values and no operators");
     return bytesOf(JSON.stringify(data), dataBytesMax) > dataBytesMax ? invalid(`data must be at most ${dataBytesMax} bytes long`) : undefined;
 }
 /** Returns whether a row matches a filter, by the same rules as the server. */

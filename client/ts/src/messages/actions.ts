@@ -20,11 +20,17 @@ export interface ActionTarget {
 
 type Counts = TimelineMessage["reactions"];
 
+/** Returns whether the author of a message may change its text. A forward, a poll and a click must stay as they were sent. */
+export function isEditable(entry: Entry): boolean {
+  const { forward, poll, click } = structureOf(entry);
+  return !(forward || poll || click);
+}
+
 /** Returns the actions that a message offers to the user `me`, in the order of a menu. */
-export function offeredActions({ sender, deleted, text, entry, poll }: TimelineMessage, may: Permissions, me: string): MessageAction[] {
+export function offeredActions({ sender, deleted, text, entry }: TimelineMessage, may: Permissions, me: string): MessageAction[] {
   if (deleted) return [];
   const own = sender === me;
-  const editable = !!entry && !poll && !structureOf(entry).forward && !(entry as Noted).unreadable;
+  const editable = !!entry && isEditable(entry) && !(entry as Noted).unreadable;
   const offered: Record<MessageAction, boolean> = {
     react: may.react,
     quote: may.reply,

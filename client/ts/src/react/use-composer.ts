@@ -11,10 +11,10 @@ import { charactersLeft, composeText, saveEdit } from "../compose/outgoing.js";
 import { sendDraft, showsTyping } from "../compose/send.js";
 import { begunMention, type BegunMention } from "../compose/suggestions.js";
 import type { ChatError } from "../errors.js";
-import { structureOf } from "../message.js";
 import type { LinkPreview } from "../protocol.js";
 import type { TimelineMessage } from "../state/snapshot.js";
 import { repliesOf } from "../timeline.js";
+import { isEditable } from "../messages/actions.js";
 import { hasPolls } from "../messages/has-polls.js";
 import { useChat } from "./provider.js";
 import { useFeature } from "./settings.js";
@@ -154,7 +154,7 @@ export function useComposer(conv: string, root = 0): ComposerView {
     cancel: () => draft.cancel(),
     editLast() {
       const last = timeline.messages.filter(({ sender, deleted }) => sender === chat.user && !deleted).pop();
-      if (edits && may.reply && !timeline.hasNewer && last?.entry && !last.poll && !structureOf(last.entry).forward) draft.startEdit(last);
+      if (edits && may.reply && !timeline.hasNewer && last?.entry && isEditable(last.entry)) draft.startEdit(last);
     },
     conflict: edit || !other ? undefined : hideChannelLinks(other.text),
     resolve: (keepBoth) => draft.resolve(keepBoth),

@@ -38,12 +38,13 @@ export function errorIn(filter: InboxFilter): ChatError | undefined {
   const unknown = Object.keys(filter).find((name) => !/^(unread|kind|data|convs)$/.test(name));
   const isValid = (condition: unknown): boolean => {
     const values: unknown[] = isObject(condition) ? Object.values(condition) : [condition].flat();
+    if (isObject(condition) && Object.keys(condition).some((name) => name[0] === "$")) return false; // an operator, such as $ne
     return values.length > 0 && values.every(isObject(condition) ? isValid : (value) => value === null || typeof value !== "object");
   };
   const invalid = (problem: string) => new ChatError("invalid", `invalid inbox filter: ${problem}`);
   if (unknown) return invalid(`unknown field "${unknown}"; use unread, kind, data or convs`);
   if (!/^(direct|group|channel)$/.test(kind)) return invalid("kind must be direct, group or channel");
-  if (!Object.values(data).every(isValid)) return invalid("data values must be scalars, non-empty lists of scalars, or objects with such values");
+  if (!Object.values(data).every(isValid)) return invalid("data values must be scalars, non-empty lists of scalars, or objects with such values and no operators");
   return bytesOf(JSON.stringify(data), dataBytesMax) > dataBytesMax ? invalid(`data must be at most ${dataBytesMax} bytes long`) : undefined;
 }
 

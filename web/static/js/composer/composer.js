@@ -1,7 +1,7 @@
 import { html, useEffect, useRef, useState } from "../ui/view.js";
 import { actionOfKey, charactersLeft, composeText, saveEdit } from "../../sdk/compose/outgoing.js";
 import { replaceText } from "../../sdk/compose/textarea.js";
-import { structureOf } from "../../sdk/index.js";
+import { isEditable } from "../../sdk/messages/actions.js";
 import { isErased, isMessage } from "../../sdk/state/entries.js";
 import { Attachments } from "../attachments/attachment-list.js";
 import { useChannelLinks, withChannelLinks } from "../channels/link-text.js";
@@ -98,7 +98,7 @@ export function Composer({ model, room, log = room.log, draft, label, placeholde
     <${Icon} name=${edit ? "check" : "send"} /></button>`;
   const editLast = () => {
     const last = log.newest?.entries.findLast((e) => isMessage(e) && e.sender === model.me && !isErased(e));
-    if (room.lively && last && !structureOf(last).forward && !structureOf(last).poll) draft.startEdit(last);
+    if (room.lively && last && isEditable(last)) draft.startEdit(last);
   };
   const actions = { cancel: () => draft.cancel(), editLast, send };
   const onKeyDown = (event) => {

@@ -1,7 +1,6 @@
 // The search for people, and how somebody looks in a list to pick from.
 import { html, useEffect, useState } from "../ui/view.js";
 import { lookUpPeople, matchingPeople } from "../../sdk/search/people.js";
-import { t } from "../i18n/translate.js";
 import { Avatar } from "../ui/avatar.js";
 
 /** @import { Model } from "../state/model.js" */
