@@ -20,7 +20,7 @@ var chunks = map[string][]string{
 		"conversation/jump-buttons.js", "conversation/status-line.js", "conversation/timeline-keys.js", "conversation/unknown-user-notice.js",
 		"conversation/open-reply.js", "drafts/conflict.js", "list/first-steps.js", "list/list-keys.js", "pages/main-page.js", "pages/read-all.js",
 		"messages/copy-button.js", "messages/message-menu.js", "messages/send-delay.js", "messages/send-failure.js", "messages/stream-status.js",
-		"attachments/external-files.js", "composer/poll-dialog.js", "messages/controls.js", "messages/webhook-author.js",
+		"attachments/external-files.js", "people/profile-cards.js", "composer/poll-dialog.js", "messages/controls.js", "messages/webhook-author.js",
 		"channels/references.js", "conversation/topic.js", "moderation/reports-notice.js", "scheduled/buttons.js",
 		"list/list-footer.js", "list/more-unread.js", "list/row-delivery.js", "list/sidebar-menus.js",
 		"notifications/conversation-menu.js", "search/quick-switcher.js", "shell/background.js", "state/device-sync.js", "ui/menu.js",

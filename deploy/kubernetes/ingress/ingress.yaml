@@ -22,10 +22,12 @@ spec:
           - {path: /hooks, pathType: Prefix, backend: {service: {name: chatnode, port: {name: client}}}}
           - {path: /c, pathType: Prefix, backend: {service: {name: chatnode, port: {name: client}}}}
           - {path: /console, pathType: Prefix, backend: {service: {name: chatnode, port: {name: client}}}}
+          - {path: /embed, pathType: Exact, backend: {service: {name: chatnode, port: {name: client}}}}
           - {path: /assets, pathType: Prefix, backend: {service: {name: chatnode, port: {name: client}}}}
           - {path: /icons, pathType: Prefix, backend: {service: {name: chatnode, port: {name: client}}}}
           - {path: /healthz, pathType: Exact, backend: {service: {name: chatnode, port: {name: client}}}}
           - {path: /readyz, pathType: Exact, backend: {service: {name: chatnode, port: {name: client}}}}
+          - {path: /embed.js, pathType: ImplementationSpecific, backend: {service: {name: chatnode, port: {name: client}}}}
           - {path: /sw.js, pathType: ImplementationSpecific, backend: {service: {name: chatnode, port: {name: client}}}}
           - {path: /manifest.webmanifest, pathType: ImplementationSpecific, backend: {service: {name: chatnode, port: {name: client}}}}
           - {path: /apple-touch-icon.png, pathType: ImplementationSpecific, backend: {service: {name: chatnode, port: {name: client}}}}

@@ -14,7 +14,6 @@ import { forgetTabState } from "./lib/tab-state.js";
 import { FirstSteps, ConversationList } from "./list/conversation-list.js";
 import { SystemText } from "./messages/system-messages.js";
 import { followPush } from "./notifications/push.js";
-import { ProfileCards } from "./people/profile-cards.js";
 import { keepPageSoon, showBadge } from "./pwa/installable.js";
 import { embedded, messageLayout, suggestMessageLayout } from "./settings/appearance.js";
 import { keyName } from "./shell/keyboard.js";
@@ -28,6 +27,7 @@ const storage = new BrowserStorage();
 const memory = new MemoryStorage(); // where the browser stores nothing
 const nodes = new Nodes(location.origin);
 
+const ProfileCards = lazy(() => import("./people/profile-cards.js"), "ProfileCards", "idle");
 const Background = lazy(() => import("./shell/background.js"), "Background", "idle");
 const MainPage = lazy(() => import("./pages/main-page.js"), "MainPage", "idle");
 const SignIn = lazy(() => import("./auth/sign-in.js"), "SignIn");

@@ -25,7 +25,7 @@ export function errorIn(filter) {
     if (!/^(direct|group|channel)$/.test(kind))
         return invalid("kind must be direct, group or channel");
     if (!Object.values(data).every(isValid))
-        return invalid("data values must be scalars, non-empty lists of scalars, or objects with such values and no operators");
+        return invalid("data values must be scalars, non-empty lists of them, or objects without operators");
     return bytesOf(JSON.stringify(data), dataBytesMax) > dataBytesMax ? invalid(`data must be at most ${dataBytesMax} bytes long`) : undefined;
 }
 /** Returns whether a row matches a filter, by the same rules as the server. */

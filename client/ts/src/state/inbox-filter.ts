@@ -44,7 +44,7 @@ export function errorIn(filter: InboxFilter): ChatError | undefined {
   const invalid = (problem: string) => new ChatError("invalid", `invalid inbox filter: ${problem}`);
   if (unknown) return invalid(`unknown field "${unknown}"; use unread, kind, data or convs`);
   if (!/^(direct|group|channel)$/.test(kind)) return invalid("kind must be direct, group or channel");
-  if (!Object.values(data).every(isValid)) return invalid("data values must be scalars, non-empty lists of scalars, or objects with such values and no operators");
+  if (!Object.values(data).every(isValid)) return invalid("data values must be scalars, non-empty lists of them, or objects without operators");
   return bytesOf(JSON.stringify(data), dataBytesMax) > dataBytesMax ? invalid(`data must be at most ${dataBytesMax} bytes long`) : undefined;
 }
 

@@ -15,8 +15,8 @@
     [hidden] { display: none !important }
     iframe { display: block; width: 100%; height: 100%; border: 0; color-scheme: normal }
     button, .floating { position: fixed; z-index: 2147483000; box-shadow: 0 2px 16px #0005 }
-    button { z-index: 2147483001; inset-block-end: 20px; inset-inline-end: 20px; display: grid; place-items: center; width: 56px; height: 56px; padding: 0; cursor: pointer;
-      border: 1px solid transparent; border-radius: 50%; outline-offset: 3px }
+    button { z-index: 2147483001; inset-block-end: 20px; inset-inline-end: 20px; display: grid; place-items: center; width: 56px; height: 56px;
+      padding: 0; cursor: pointer; border: 1px solid transparent; border-radius: 50%; outline-offset: 3px }
     svg { width: 28px; fill: none; stroke: currentColor; stroke-width: 1.6; stroke-linecap: round; stroke-linejoin: round }
     b { position: absolute; inset-block-start: -5px; inset-inline-end: -5px; min-width: 12px; padding: 0 5px; border-radius: 11px; background: #bc2826;
       color: #fff; font: 700 13px/22px system-ui, sans-serif }

@@ -38,7 +38,7 @@ export const loadShared = () => Promise.all([fetchStyles(), import("./extra-icon
 const preload = (when) => Promise.allSettled(loaders[when].map((load) => load()));
 
 /** Downloads all components now, because the node that served the page may be down by the time they are needed. */
-export const preloadAll = () => Promise.all([preload("idle"), preload("cluster")]);
+export const preloadAll = () => Promise.all([preload("idle"), preload("cluster")]).then(() => preload("cluster")); // they declare more
 
 /** Downloads the frequently used components after a short delay or at the first input, so that they also work offline. */
 export function preloadWhenIdle() {
