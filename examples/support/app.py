@@ -1,5 +1,5 @@
 """A shop's support desk: it serves the page, issues tokens, and runs an assistant with scripted answers."""
-import base64, hashlib, hmac, http.client, http.server, json, os, pathlib, secrets, threading, time, urllib.error, urllib.request, uuid
+import base64, hashlib, hmac, http.client, http.server, itertools, json, os, pathlib, secrets, threading, time, urllib.error, urllib.request, uuid
 from typing import Any
 from urllib.parse import parse_qs, quote, unquote, urlsplit
 
@@ -17,9 +17,9 @@ def token(user: str, **claims: Any) -> str:
 def call(user: str, method: str, path: str, body: Any = None, key: str = "") -> Any:
     """Sends a request as a user, and tries the nodes until one answers. All requests with the same key take effect once."""
     once = uuid.uuid5(uuid.NAMESPACE_URL, key) if key else uuid.uuid4()
-    for attempt in range(120):
+    for node in itertools.cycle(NODES):
         headers = {"Authorization": "Bearer " + token(user, scope="admin:app" if user == "shop" else ""), "Idempotency-Key": str(once)}
-        request = urllib.request.Request(f"{NODES[attempt % len(NODES)]}/v1{path}", body and json.dumps(body).encode(), headers, method=method)
+        request = urllib.request.Request(f"{node}/v1{path}", body and json.dumps(body).encode(), headers, method=method)
         try:
             with urllib.request.urlopen(request, timeout=40) as response:
                 return json.loads(response.read() or "{}")
@@ -29,12 +29,11 @@ def call(user: str, method: str, path: str, body: Any = None, key: str = "") -> 
         except (OSError, http.client.HTTPException):
             pass  # that node is down
         time.sleep(0.25)
-    raise ConnectionError("no node has answered")
 
 def assist(message: dict[str, Any]) -> None:
     """Handles a visitor's message. Its requests have keys, so handling it again after a crash repeats nothing."""
     ticket, key = f"/conversations/{message['conv']}", f"{message['conv']}/{message['seq']}/{message['time']}"
-    status = call("shop", "GET", ticket)["data"]["status"]
+    status = call("shop", "GET", ticket).get("data", {}).get("status")
     if status == "assistant" and message.get("click") == "person":
         offer = call("shop", "GET", f"{ticket}/messages?after={message['target'] - 1}&limit=1&current=true")["messages"][0]
         call("assistant", "PATCH", f"{ticket}/messages/{offer['seq']}", {"text": offer["text"], "buttons": []}, key + "/buttons")
@@ -51,18 +50,21 @@ def assist(message: dict[str, Any]) -> None:
             call("assistant", "PATCH", reply, {"text": " ".join(words[:count]), "more": True}, f"{key}/{count}")
         call("assistant", "PATCH", reply, {"text": " ".join(words), "buttons": [{"label": "Talk to a person", "value": "person"}]}, key + "/end")
     elif status == "closed":
-        call("shop", "PATCH", ticket, {"data": {"status": "open"}}, key + "/open")
+        later = call("shop", "GET", f"{ticket}/entries?after={message['seq']}")["entries"]
+        if not any(entry.get("target") == 1 for entry in later):  # closing edits entry 1, so the message is newer than that
+            call("shop", "PATCH", ticket, {"data": {"status": "open"}}, key + "/open")
 
 def follow(saved: pathlib.Path) -> None:
     while True:
         page = call("shop", "POST", "/changes", {"cursor": saved.read_text(), "types": ["message"], "current": True, "wait": "30s"})
         for message in page["messages"]:
             try:
-                if message["sender"] == message["conv"]:  # only a visitor's ID is also that of the conversation
+                if message["sender"] == message["conv"] and message["conv"].startswith("visitor-"):
                     assist(message)
             except urllib.error.HTTPError as error:  # one ticket must not stop the others
                 print(message["conv"], error.read().decode())
-        saved.write_text(page["cursor"])
+        saved.with_suffix(".new").write_text(page["cursor"])
+        saved.with_suffix(".new").replace(saved)  # a crash never leaves half a file
 
 def visit(secret: str, name: str) -> dict[str, str]:
     user = "visitor-" + hashlib.sha256(secret.encode()).hexdigest()[:32]

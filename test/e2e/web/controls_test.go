@@ -49,7 +49,8 @@ func TestControls(t *testing.T) {
 	w.must(bob.Vote(t.Context(), w.conv, offer+2, 1))
 	call[bool](ann, "press", ".option", "Black")
 	votes("0 false|2 true")
-	w.expects(".reactions", "e.textContent", "")
+	w.must(bob.AddReaction(t.Context(), w.conv, offer+2, chat.VoteFor(4)))
+	w.expects(".reactions li", "e.dataset.emoji", chat.VoteFor(4)) // the poll has no such option
 	accessible(ann)
 	w.shots("controls")
 	call[bool](ann, "press", ".poll button", "Close poll")

@@ -153,6 +153,9 @@ func TestScriptTag(t *testing.T) {
 	}
 	accessibleFrame(bob)
 	page.shot("script-tag inline")
+	call[bool](bob, "fill", talkBox, "Thanks")
+	run[any](page, `document.body.style.height = "3000px"; scrollTo(0, 2000)`)
+	run[bool](bob, "person.until(() => !document.hasFocus())") // so it marks nothing as read
 
 	page.visit(s.url + "/unreachable")
 	run[any](page, "chatnode.open()")

@@ -118,14 +118,16 @@ func TestSupportExample(t *testing.T) {
 	agent("kim", "It arrives tomorrow.", "Close ticket")
 	page.reload()
 	page.launcherSays("Open chat, 2 unread")
-	call[string](page.openChat(), "says", ".msg", "It arrives tomorrow.")
-	page.launcherSays("Close chat")
+	ann = page.openChat()
+	call[string](ann, "says", ".msg", "It arrives tomorrow.")
+	call[bool](ann, "write", "One more question")
+	call[string](open(browser, t, site+"/agent?user=kim", laptop()), "says", ".chatnode-item", "One more question") // the ticket has reopened
 
 	conv := run[string](page, `fetch("/visit", { method: "POST" }).then((response) => response.json()).then(({ conv }) => conv)`)
 	want := []string{
 		"Where is my parcel?", "@assistant /hours", "Parcels leave us within two working days. You get a tracking link by email.",
 		"We answer from 9:00 to 17:00 on weekdays.", "Talk to a person", "A colleague will answer here.", "Hello Ann, Kim will look for it.",
-		"Thank you", "It arrives tomorrow.",
+		"Thank you", "It arrives tomorrow.", "One more question",
 	}
 	got := ticketTexts(t, c, conv)
 	slices.Sort(want) // the crash decides whether the second question or the first answer comes first

@@ -119,7 +119,7 @@
       open = next || inline;
       if (!open && !button.className) unload(); // it has not loaded, so the next press tries again
       if (open) load();
-      if (open && !inline) stored("localStorage", String(Date.now()));
+      if (open) stored("localStorage", String(Date.now()));
       if (!inline) stored("sessionStorage", open ? "open" : "");
       render();
       if (focus) (open ? frame : button)?.focus();
@@ -159,7 +159,8 @@
     button.onclick = () => show(!open);
     page.chatnode = { open: () => show(true), close: () => show(false), reset };
 
-    if (inline) new IntersectionObserver((seen) => seen.some(({ isIntersecting }) => isIntersecting) && show(true, false)).observe(parent);
+    // Without the focus, a chat that has scrolled out of view marks nothing as read.
+    if (inline) new IntersectionObserver((seen) => (seen.at(-1)?.isIntersecting ? show(true, false) : frame?.blur())).observe(parent);
     else if (stored("sessionStorage") && !matchMedia(small).matches) show(true, false);
     else if (Date.now() - Number(stored("localStorage")) < rememberFor) load(); // for the unread count
     render();

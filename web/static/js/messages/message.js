@@ -40,6 +40,9 @@ const longPress = 450; // ms
 // A line that is longer than any bubble. The browser then need not measure the text to find the width.
 const isWide = (text) => /[ -~]{160}/.test(text);
 
+/** Returns whether a reaction is the number of one of a poll's options. @param {string} emoji @param {number} options */
+const isVote = (emoji, options) => (emoji === "🔟" ? 10 : /^[1-9]\ufe0f?\u20e3$/u.test(emoji) ? Number(emoji[0]) : Infinity) <= options;
+
 export const DaySeparator = ({ item, onPick }) =>
   html`<li class="day"><${onPick ? "button" : "span"} onClick=${onPick} title=${onPick && t("search.jumpToDate")}>${dayHeading(item)}<//></li>`;
 
@@ -76,7 +79,7 @@ export function Message({ item, first, last, again, state, room }) {
   const react = item.seq && room.writable && !erased && toggle;
   const preview = !erased && previewOf(item);
   const { forward: copied = item.forward, poll, buttons } = erased ? {} : structureOf(item); // an unsent message has no metadata yet
-  const shownReactions = foldReactions(reactions ?? []).filter(({ text }) => !poll || !/\u20e3|🔟/u.test(text)); // without the votes
+  const shownReactions = foldReactions(reactions ?? []).filter(({ text }) => !(poll && isVote(text, poll.count)));
   const classes = {
     msg: true,
     flat,

@@ -18,7 +18,7 @@ export function appearance() {
 export function setAppearance(change) {
   const next = { ...appearance(), ...change };
   try {
-    localStorage.setItem(key, JSON.stringify(next));
+    if (!embedded) localStorage.setItem(key, JSON.stringify(next));
   } catch {
     // It lasts as long as the page.
   }

@@ -38,6 +38,7 @@ function keepPrepared(model) {
 
 /** @param {import("./model.js").Model} model */
 function startDraftSync(model) {
+  if (model.embedded) return () => {}; // it would store the drafts of the user's other conversations, and no sign-out would delete them
   const sync = syncDrafts(model.client);
   sync.sources.add((conv) => model.room(conv).log.newest?.entries ?? [{ type: "message", ...model.room(conv).last }]);
   return model.listen(() => sync.dropSent());
