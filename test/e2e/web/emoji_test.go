@@ -56,6 +56,7 @@ func customEmoji(w, phone writer) {
 	accessible(phone.person)
 
 	command("removed", "emoji", "remove", "party_parrot")
+	w.awaitSetting(":shipit:") // favorites are saved after a pause
 	w.load("")
 	w.expects(".text img, .reactions img", loaded, ":shipit:8")
 	call[bool](w.person, "press", ".reactions button", ":party_parrot:")

@@ -91,9 +91,9 @@ func mentionsByIDAndName(w writer) {
 	w.expects("#offers small", "text(e)", "staff:7")
 	w.shot("writing offers")
 	w.presses("Enter")
-	w.expects(talkBox, "e.value", "(@staff:7 ")
+	w.expects(talkBox, "e.value", "(@Аня Иванова ")
 	w.stroke(input.DispatchKeyEventParams{Commands: []string{"Undo"}})
-	w.expects(talkBox, "e.value.includes('staff')", "false")
+	w.expects(talkBox, "e.value.includes('Аня')", "false")
 
 	const text = "@Аня, not `@bob` or @nobody."
 	call[bool](w.person, "write", text)

@@ -1,11 +1,10 @@
-// How the pages look on this device.
+// How the pages look on this device. The frame on another site takes its look from its address.
+import { embedded } from "../lib/embedded.js";
+
 const key = "chatnode look";
 // An empty language follows the browser, and an empty message layout the workspace.
 const standard = { theme: "system", density: "normal", messages: "", language: "", workspace: { name: "", logo: "" } };
 let usualMessages = "bubbles";
-
-/** Whether this page is the frame on another site, which takes its look from its address; see embed/frame.js. */
-export const embedded = location.pathname === "/embed";
 
 export function appearance() {
   try {

@@ -1,5 +1,5 @@
 // What a link brings behind its #, as docs/reference/http-api.md has it: /#ticket=…, #reset=…, #invite=…, #join=CONV/CODE, #refused=….
-import { embedded } from "../settings/appearance.js";
+import { embedded } from "../lib/embedded.js";
 
 const kinds = ["ticket", "refused", "reset", "invite", "join", "verify"];
 
