@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/client"
+	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/shard/store"
 	"github.com/chatnode/chatnode/test/sim"
 	"github.com/chatnode/chatnode/test/sim/simnet"
@@ -75,6 +76,7 @@ func TestSlowMachine(t *testing.T) {
 			heal := slow.begin()
 			during := took()
 			heal()
+			mono.Sleep(c.ctx, 2*time.Second) // background work that began during the fault stays slow, and a request can wait for it
 			if after := took(); during < time.Second || after >= time.Second {
 				t.Errorf("%s: a request takes %v during the fault, and %v after it", name, during, after)
 			}
