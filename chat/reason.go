@@ -89,7 +89,7 @@ const (
 	ReasonRejectedByApp      Reason = "rejected_by_app"      // the before-send webhook rejected the message; Args.Text is its explanation, if any
 	ReasonMessageTooLong     Reason = "message_too_long"     // the message is too long
 	ReasonMessageDeleted     Reason = "message_deleted"      // the message that the request refers to has been deleted
-	ReasonButtonGone         Reason = "button_gone"          // the message does not have the clicked button, or no longer
+	ReasonButtonGone         Reason = "button_gone"          // the clicked button was removed, or the message never had it
 	ReasonPollClosed         Reason = "poll_closed"          // the poll is closed, so its votes cannot change
 	ReasonForwardSourceGone  Reason = "forward_source_gone"  // the message to forward has been deleted or is not accessible
 	ReasonSlowMode           Reason = "slow_mode"            // slow mode does not allow another message yet
