@@ -78,9 +78,7 @@ func TestVotesFollowAModel(t *testing.T) {
 					chosen[u][option] = 1
 				}
 				s.ok(c)
-				if _, replaces := c.(conv.Act); !replaces { // a replacement that changes nothing leaves no record for its retries
-					sent = append(sent, c)
-				}
+				sent = append(sent, c)
 				want := make([]uint64, 3)
 				for i := range want {
 					want[i] = chosen[0][i] + chosen[1][i] + chosen[2][i]
@@ -89,6 +87,17 @@ func TestVotesFollowAModel(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestLateCopyOfARepeatedVote(t *testing.T) {
+	s := newScene(t, fsm.Level8)
+	poll := s.poll(false)
+	s.ok(s.act("bob", chat.React, poll, chat.VoteFor(0)))
+	repeated := s.act("bob", chat.React, poll, chat.VoteFor(0))
+	first := s.ok(repeated)
+	s.ok(s.act("bob", chat.React, poll, chat.VoteFor(1)))
+	s.equal("the acknowledgement of the copy", s.ok(repeated), first)
+	s.equal("the votes", s.votes(poll), "[0 1 0]")
 }
 
 func TestClosingAPollIsFinal(t *testing.T) {

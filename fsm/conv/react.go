@@ -50,8 +50,16 @@ func (m *Machine) react(c *React) (fsm.Result, error) {
 		return fsm.Refuse(chat.Invalid, "the reaction to add or remove is missing"), nil
 	}
 	res, err := m.actWith(act, how)
-	if reason, _ := res.Reason(); err != nil || reason != reasonUnchanged {
+	if err != nil {
 		return res, err
+	}
+	return m.ackUnchanged(act, res)
+}
+
+// ackUnchanged turns [reactionUnchanged] into an acknowledgement, and returns other results as they are.
+func (m *Machine) ackUnchanged(c *Act, res fsm.Result) (fsm.Result, error) {
+	if reason, _ := res.Reason(); reason != reasonUnchanged {
+		return res, nil
 	}
 	h := m.hot.get([]byte(c.Conv))
 	if msg, err := m.message(h, []byte(c.Sender), c.Target); err != nil || msg == nil {
@@ -61,7 +69,7 @@ func (m *Machine) react(c *React) (fsm.Result, error) {
 }
 
 // A [React] that changes nothing has no entry by which its retries are recognized. It is stored like a rejection instead, so that a late
-// copy cannot undo a later change. Every attempt is acknowledged with the target message.
+// copy cannot undo a later change. Every attempt is acknowledged with the target message. The same holds for an [Act] on a poll.
 const reasonUnchanged chat.Reason = "unchanged"
 
 var reactionUnchanged = fsm.Refuse(chat.Invalid, "").WithReason(reasonUnchanged)
@@ -115,6 +123,8 @@ func (a *action) react(msg *target, written string, how revision) (fsm.Result, e
 		return r.change(all[len(all)-1].Text, written)
 	case at < 0:
 		return r.change(replaced, written)
+	case text == r.own.Latest.Text && msg.poll != nil:
+		return a.keep(reactionUnchanged)
 	case text == r.own.Latest.Text:
 		return a.m.repeat(a.h, all[at].Seq, nil)
 	}
