@@ -44,6 +44,14 @@ func TestNothingIsWrittenThatNoNodeTakes(t *testing.T) {
 			_, err := c.Edit(within(t), "c", 2, strings.Repeat("\x01", chat.TextRunesMax))
 			return err
 		}, chat.TooLarge},
+		{"a poll that only its options make too large", func() error {
+			poll := new(chat.NewPoll)
+			for i := range chat.PollOptionsMax {
+				poll.Options = append(poll.Options, fmt.Sprint(i, strings.Repeat("🍵", chat.PollOptionRunesMax-1)))
+			}
+			_, err := c.Send(within(t), client.Message{Conv: "c", Text: strings.Repeat("\x01", (wire.FrameBytesMax-2048)/6), Poll: poll})
+			return err
+		}, chat.TooLarge},
 		{"a search", func() error {
 			_, err := c.Search(within(t), client.SearchQuery{Text: huge})
 			return err

@@ -116,7 +116,12 @@ func (m *Message) check() error {
 
 // bytes returns the approximate total size of the variable-length fields of m.
 func (m *Message) bytes() int {
-	n := len(m.Text) + len(m.Preview) + len(m.Data) + chat.ButtonsSize(m.Buttons)
+	n := len(m.Text) + len(m.Preview) + len(m.Data) + chat.ButtonsSize(m.Buttons) + len(m.Click)
+	if m.Poll != nil {
+		for _, option := range m.Poll.Options {
+			n += escapedBytes(option) + 3
+		}
+	}
 	for _, u := range m.Mentions {
 		n += len(u) + 3
 	}
