@@ -5,6 +5,8 @@
 export interface Storage {
   /** Set if values may also contain a Blob or an ArrayBuffer. Otherwise, unsent files are stored in Base64. */
   readonly binary?: boolean;
+  /** The BroadcastChannel on which the tabs that share this storage announce their drafts. @internal */
+  readonly channel?: string;
   /** Returns the value for a key, or undefined if there is none. */
   get(key: string): Promise<unknown>;
   /** Stores a value, replacing any earlier one. */

@@ -35,12 +35,14 @@ func TestControls(t *testing.T) {
 	}
 	w.load("")
 
+	call[bool](ann, "choose", "Order more tea?", "Reply")
 	w.submits(talkBox, "/poll Which tea?")
 	call[bool](ann, "fill", "#poll-option-0", "Green")
 	call[bool](ann, "fill", "#poll-option-1", "Black")
 	accessible(ann)
 	call[bool](ann, "press", "dialog button", "Send")
 	call[bool](ann, "press", ".option", "Green")
+	call[bool](ann, "gone", ".composer .context") // the poll has taken the quote
 	votes := func(want string) {
 		t.Helper()
 		w.expects(".option", `e.querySelector("b").textContent + " " + e.ariaPressed`, want)

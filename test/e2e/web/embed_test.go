@@ -129,6 +129,8 @@ func TestScriptTag(t *testing.T) {
 	}
 	accessibleFrame(bob)
 	call[bool](bob, "fill", talkBox, "A draft")
+	// A web client on the site's own domain announces a sign-out like this. The draft must outlast it.
+	run[bool](bob, `new BroadcastChannel("chatnode").postMessage({ user: "bob", forgotten: true, left: true }), true`)
 	call[bool](bob, "key", talkBox, "Escape")
 	page.launcherSays("Open chat")
 	sendAs(t, dan, client.Message{Conv: "help", Text: "Yes, how can I help?"})
@@ -144,6 +146,9 @@ func TestScriptTag(t *testing.T) {
 		t.Errorf("the frame's size on a phone is %s", size)
 	}
 	page.shot("script-tag phone")
+
+	run[any](bob, `parent.postMessage({ type: "reloading" }, "*")`) // if the reload fails, the launcher must close the frame
+	run[bool](page, `person.until(() => `+inWidget+`("button").checkVisibility())`)
 
 	page.visit(s.url + "/inline")
 	bob = page.chatFrame()

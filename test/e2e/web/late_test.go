@@ -3,7 +3,13 @@
 package web
 
 import (
+	"fmt"
 	"testing"
+
+	"github.com/chromedp/cdproto/page"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/client"
 )
 
 // TestLateAnswers: what somebody types into a form stays when the form's present values come
@@ -64,6 +70,45 @@ func TestLateAnswers(t *testing.T) {
 	call[bool](ann, "gone", "dialog")
 	call[string](ann, "says", ".hero", "Tea at four")
 	call[string](ann, "says", ".hero", "Which one?")
+}
+
+// holdHistory delays a page's requests for messages from its start, which is too early for person.hold.
+const holdHistory = `{
+  const { send } = WebSocket.prototype;
+  const released = new Promise((release) => (globalThis.releaseHistory = release));
+  WebSocket.prototype.send = function (frame) {
+    for (const request of [JSON.parse(frame)].flat()) {
+      const pass = () => send.call(this, JSON.stringify(request));
+      if (request.type === "history") released.then(pass);
+      else pass();
+    }
+  };
+}`
+
+// TestEndWhileLoading checks that the server's messages do not take a reader who has asked for the newest ones back to the first unread one.
+func TestEndWhileLoading(t *testing.T) {
+	t.Parallel()
+	c, n, ann := withAnn(t)
+	w := writer{ann, c, program(t, c, "bob"), "tea"}
+	defer func() { _ = w.bob.Close() }()
+	w.must(w.bob.Create(t.Context(), client.Conversation{Conv: w.conv, Title: "Tea", Members: []chat.Change{{User: "ann", Role: chat.Writer}}}))
+	w.receives("cached")
+	w.load("")
+	call[bool](ann, "gone", ".conv .badge")
+	call[bool](ann, "press", ".views a", "Unread") // closing the conversation saves it
+	call[bool](ann, "keepsTogether", "cached", `"changes"`)
+	ann.visit("about:blank")
+	for i := range 60 {
+		w.receives(fmt.Sprint("number ", i))
+	}
+	command(ann, page.AddScriptToEvaluateOnNewDocument, page.AddScriptToEvaluateOnNewDocumentParams{Source: holdHistory})
+	ann.visit(n.URL() + "/c/tea")
+	call[string](ann, "says", ".conv .badge", "60")
+	call[string](ann, "says", ".msg", "cached")
+	call[bool](ann, "newest")
+	run[bool](ann, "releaseHistory(), true")
+	run[bool](ann, `person.until(() => !!person.find(".jumpup") || !person.find(".conv .badge"))`) // she has skipped the unread ones, or read them
+	call[string](ann, "says", ".msg", "number 59")
 }
 
 // TestBatchedResponses delivers a page of history in the same frame as the conversation's info. The info causes a render, which requests

@@ -1,3 +1,4 @@
+import { storageOf } from "../state/device.js";
 import { onConnected, perClient, Store } from "../state/store.js";
 import { draftPrefixes, DraftStorage, placeOf } from "./draft-storage.js";
 import { Draft } from "./draft.js";
@@ -5,9 +6,9 @@ import { Draft } from "./draft.js";
 export const draftsOf = /* @__PURE__ */ perClient((client) => new Drafts(client));
 /** Returns the draft of a conversation, or of the thread that starts at `root`. The call has no side effects; see {@link Drafts.subscribe}. */
 export const draftOf = (client, conv, root = 0) => draftsOf(client).get(conv, root);
-function openChannel() {
+function openChannel(client) {
     try {
-        return globalThis.document && new BroadcastChannel("chatnode");
+        return globalThis.document && new BroadcastChannel(storageOf(client)?.channel ?? "chatnode");
     }
     catch {
         return undefined; // Firefox refuses it where the site may store nothing, and then tabs share nothing
@@ -105,7 +106,7 @@ export class Drafts {
     }
     #run() {
         const { client } = this;
-        this.#channel = openChannel();
+        this.#channel = openChannel(client);
         this.#channel?.addEventListener("message", ({ data }) => {
             if (data?.user !== client.user)
                 return;
@@ -125,7 +126,7 @@ export class Drafts {
         return [client.on("state", saveAll), onConnected(client, () => void (userKnown || this.load())), stop];
     }
     #post(message) {
-        const channel = this.#channel ?? openChannel();
+        const channel = this.#channel ?? openChannel(this.client);
         channel?.postMessage({ user: this.client.user, ...message });
         if (!this.#channel)
             channel?.close();

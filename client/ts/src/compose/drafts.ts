@@ -1,4 +1,5 @@
 import type { Client } from "../client.js";
+import { storageOf } from "../state/device.js";
 import { onConnected, perClient, Store } from "../state/store.js";
 import { draftPrefixes, DraftStorage, placeOf } from "./draft-storage.js";
 import { Draft, type DraftOwner } from "./draft.js";
@@ -16,9 +17,9 @@ export const draftsOf: (client: Client) => Drafts = /* @__PURE__ */ perClient((c
 /** Returns the draft of a conversation, or of the thread that starts at `root`. The call has no side effects; see {@link Drafts.subscribe}. */
 export const draftOf = (client: Client, conv: string, root = 0): Draft => draftsOf(client).get(conv, root);
 
-function openChannel(): BroadcastChannel | undefined {
+function openChannel(client: Client): BroadcastChannel | undefined {
   try {
-    return globalThis.document && new BroadcastChannel("chatnode");
+    return globalThis.document && new BroadcastChannel(storageOf(client)?.channel ?? "chatnode");
   } catch {
     return undefined; // Firefox refuses it where the site may store nothing, and then tabs share nothing
   }
@@ -120,7 +121,7 @@ export class Drafts {
 
   #run(): (() => void)[] {
     const { client } = this;
-    this.#channel = openChannel();
+    this.#channel = openChannel(client);
     this.#channel?.addEventListener("message", ({ data }: MessageEvent<TabMessage | null>) => {
       if (data?.user !== client.user) return;
       if (data.draft) void this.get(...placeOf(data.draft)).restore();
@@ -138,7 +139,7 @@ export class Drafts {
   }
 
   #post(message: TabMessage): void {
-    const channel = this.#channel ?? openChannel();
+    const channel = this.#channel ?? openChannel(this.client);
     channel?.postMessage({ user: this.client.user, ...message });
     if (!this.#channel) channel?.close();
   }

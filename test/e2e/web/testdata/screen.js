@@ -99,6 +99,7 @@
       await person.says(`${row("many")} .badge`, "51");
       go("/c/many");
       await person.says(".log .unread", "51 new");
+      await until(() => Number(all(`${row("many")} .badge`)[0].textContent) < 51); // she has seen where the new messages begin
       await person.newest();
       await person.gone(`${row("many")} .badge`);
     },

@@ -242,11 +242,13 @@ export const isAvailable = (command, place) => (!place.model.embedded || command
 /** Sends a command to the bot that has it, and returns whether there is one. @param {string} name @param {Place & Input} call */
 async function runBotCommand(name, { model, room, draft, post }) {
   const { people } = model;
+  const submitted = draft.shown;
   const users = possibleBots(room.id, audienceIn(model, room));
   const unknown = users.filter((user) => !people.profile(user)).slice(0, profilesMax);
   const found = unknown.length ? await profiles(model.session, unknown).catch(() => []) : []; // offline, the known bots must do
+  if (draft.shown !== submitted) return true; // the user is still writing
   const all = botCommands(users, (user) => people.profile(user) ?? found.find((one) => one.user === user));
-  const text = addressCommand(draft.shown, all);
+  const text = addressCommand(submitted, all);
   if (text) post(text);
   else if (all.some((one) => one.name === name)) throw new UserError(t("commands.ambiguous", { command: `/${name}` }));
   return !!text;

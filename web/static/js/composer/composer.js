@@ -90,8 +90,9 @@ export function Composer({ model, room, log = room.log, draft, label, placeholde
     box.current.focus({ preventScroll: true });
   };
   const schedule = html`<${ScheduleButton} model=${model} room=${room} draft=${draft} compose=${compose} target=${target} threadOnly=${threadOnly} />`;
-  const sendVoice = () => {
-    onSend({ text: "", tray });
+  // A poll or a voice message takes the draft's quote, but not its text.
+  const sendOther = (message) => {
+    onSend(message);
     draft.cancel();
   };
   const go = html`<button class="go" aria-label=${edit ? t("common.save") : t("common.send")} disabled=${!sendable} onClick=${send}>
@@ -119,7 +120,7 @@ export function Composer({ model, room, log = room.log, draft, label, placeholde
     <${Hints} model=${model} room=${room} edit=${edit} text=${command ? "" : source} sent=${sent} threadOnly=${threadOnly} left=${left}
       suggesting=${suggesting} />
     ${attempt && html`<${CommandRunner} key=${attempt.source} model=${model} room=${room} draft=${draft} attempt=${attempt} post=${post}
-      onSend=${onSend} onClose=${() => draw({})}>${schedule}<//>`}
+      onSend=${sendOther} onClose=${() => draw({})}>${schedule}<//>`}
     <div class="box">
       ${!touch.matches && html`<${IconButton} icon="smile" label=${t("emoji.title")} expanded=${emoji} onClick=${() => setEmoji(!emoji)} />`}
       ${tray && html`<${Attachments} part="UploadTray" store=${model.files} tray=${tray} box=${box} />`}
@@ -128,8 +129,8 @@ export function Composer({ model, room, log = room.log, draft, label, placeholde
         placeholder=${room.slow ? t("composer.slowMode", { duration: spanName(room.slow) }) : placeholder}
         onInput=${onInput} onKeyDown=${onKeyDown} enterkeyhint=${touch.matches ? "enter" : "send"}></textarea>
       <${Formatting} box=${box} /><${Stacking} box=${box} empty=${!text} always=${stacked} />
-      ${sendable ? !command && schedule : !edit && html`<${PollButton} model=${model} room=${room} onSend=${onSend} />`}
-      ${tray && !text && !sendable ? html`<${Attachments} part="Microphone" tray=${tray} onSend=${sendVoice}>${go}<//>` : go}
+      ${sendable ? !command && schedule : !edit && html`<${PollButton} model=${model} room=${room} onSend=${sendOther} />`}
+      ${tray && !text && !sendable ? html`<${Attachments} part="Microphone" tray=${tray} onSend=${() => sendOther({ text: "", tray })}>${go}<//>` : go}
       ${emoji && html`<${Menu} label=${t("emoji.title")} verb="insert"
         onEmoji=${(sign) => replaceText(box.current, sign)} onClose=${() => setEmoji(false)} />`}</div>
     ${attaching && html`<${AttachURLDialog} onPick=${attach} onClose=${() => setAttaching(false)} />`}</div>`;

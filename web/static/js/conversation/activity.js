@@ -19,7 +19,7 @@ import { useReading } from "./use-reading.js";
 
 /**
  * The cache may end at the message where the reader begins. The list then follows the newest messages, so it returns to that one when the
- * server has added the rest.
+ * server has added the rest, unless the reader has gone elsewhere.
  * @param {Props} props
  */
 function useStartAgain({ room, place: { seq: linked }, at }) {
@@ -27,7 +27,7 @@ function useStartAgain({ room, place: { seq: linked }, at }) {
   settled.current ||= room.status !== "loading";
   useEffect(() => {
     const { log, reads, start } = room;
-    if (!settled.current || log.reading) return;
+    if (!settled.current || log.reading || at.current?.chosen.current) return;
     if (linked && log.target?.seq === linked) at.current?.go(linked);
     else if (!linked && start && start.seq > Number(reads.position)) at.current?.go(start.seq, true, false);
   }, [settled.current]);

@@ -54,6 +54,7 @@ export function Timeline({ log, pending, arrange, render, version, label, start,
   const held = useRef(null); // the first message in view, and its distance to the upper edge
   const target = useRef(start);
   const pinned = useRef(start === null); // follows the newest
+  const chosen = useRef(false); // the reader has asked for the newest since the last jump
   const dropped = useRef(0); // how often in a row the browser has ignored place(); meanwhile the view is not the reader's choice
   const [span, setSpan] = useState(() =>
     around(log.entries, start === null ? log.entries.length : indexOf(log.entries, start.seq)),
@@ -195,6 +196,7 @@ export function Timeline({ log, pending, arrange, render, version, label, start,
   at.current = {
     newest() {
       log.showNewest();
+      chosen.current = true;
       target.current = null;
       if (!pinned.current) setSpan(around(log.entries, log.entries.length));
       pinned.current = true;
@@ -202,12 +204,15 @@ export function Timeline({ log, pending, arrange, render, version, label, start,
     },
     async go(seq, near, light = true) {
       if (!near && !log.find(seq) && (await elsewhere?.(seq))) return target.current && at.current.newest();
+      chosen.current = false;
       await log.show(seq);
+      if (chosen.current) return;
       pinned.current = false;
       target.current = { seq, light };
       setSpan(around(log.entries, indexOf(log.entries, seq)));
     },
     reachesNewest: () => toNewest,
+    chosen,
     scroller,
   };
 

@@ -46,7 +46,7 @@ export async function showUnreadMark(model, room, show) {
   if (room.reads.from && room.reads.from.seq <= seq) return;
   await room.log.show(seq);
   const message = room.log.find(seq);
-  if (!message) return;
+  if (!message || !room.reads.wasFlagged) return;
   room.reads.from = { seq, count: 1 + room.log.countAfter(message) };
   room.changed();
   show.message(seq);

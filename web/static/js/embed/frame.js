@@ -10,7 +10,7 @@ import { placeOf } from "../shell/place.js";
 import { IconButton } from "../ui/icon-button.js";
 import { lazy, preloadAll } from "../ui/lazy.js";
 import { applyColor } from "./color.js";
-import { onHost, options, tellHost } from "./host.js";
+import { onHost, options, reload, tellHost } from "./host.js";
 import { startModel } from "./model.js";
 
 const ThreadPanel = lazy(() => import("../conversation/thread-panel.js"), "ThreadPanel");
@@ -29,7 +29,7 @@ function Unavailable({ reason }) {
   useEffect(() => tellHost("error", { message: reason }), [reason]);
   return html`<${Shell}><div class="void" role="alert"><p>${t("embed.unavailable")}</p>
     ${refusal ? html`<p class="soft" lang="en" dir="ltr">${refusal}</p>`
-      : html`<button class="btn" onClick=${() => location.reload()}>${t("common.retry")}</button>`}</div><//>`;
+      : html`<button class="btn" onClick=${reload}>${t("common.retry")}</button>`}</div><//>`;
 }
 
 /** @param {{model: import("../state/model.js").Model, room: import("../state/room.js").Room, open: boolean}} props */
@@ -40,9 +40,12 @@ function Chat({ model, room, open }) {
   const unread = room.row.unread + (room.row.threads ?? 0);
   const label = open ? t("embed.close") : [t("embed.open"), unread && t("list.unreadCount", { count: unread })].filter(Boolean).join(", ");
   useEffect(() => tellHost("status", { unread, label }), [unread, label]);
-  useEffect(() => model.show(open ? room : null), [open]);
+  useEffect(() => {
+    model.show(open ? room : null);
+    if (!open) setPlace({}); // it opens again at the first unread message
+  }, [open]);
   useEffect(() => void (open && model.loaded && model.nodes.all.length > 1 && preloadAll()), [open, model.loaded]); // this node may fail
-  useEffect(() => void (model.restored && location.reload()), [model.restored]);
+  useEffect(() => void (model.restored && reload()), [model.restored]);
   const { phase, error } = model.client.state;
   if (phase === "stopped") return html`<${Unavailable} reason=${`the server has rejected the token: ${error?.message}`} />`;
   if (!open) return null; // nothing counts as read

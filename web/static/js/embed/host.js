@@ -1,6 +1,6 @@
 // The frame's side of the messages that it exchanges with loader.js. Released loaders may be cached, so only add to them.
 //
-//   To the site:    ready, session (a request), status {unread, label}, close, error {message}
+//   To the site:    ready, reloading, session (a request), status {unread, label}, close, error {message}
 //   From the site:  open {open, focus}, session {session} or {error}
 
 /** @typedef {{token: string, conv: string, user: string}} HostSession */
@@ -11,6 +11,12 @@ const sessionWithin = 30_000; // ms
 
 /** @param {string} type @param {object} [fields] */
 export const tellHost = (type, fields) => parent.postMessage({ type, ...fields }, options.origin || "/");
+
+/** Loads the frame again. If that fails, the site must know that the frame cannot close itself. */
+export function reload() {
+  tellHost("reloading");
+  location.reload();
+}
 
 /** Calls `listener` for the site's messages of a type, and returns a function that stops it. @param {string} type @param {(message: any) => void} listener */
 export function onHost(type, listener) {

@@ -141,6 +141,7 @@
         button.className = "ready"; // until then, it is the only way to close the frame on a phone
         announce();
       },
+      reloading: () => (button.className = ""),
       session: answer,
       status(/** @type {typeof status} */ next) {
         status = next;

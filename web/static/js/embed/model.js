@@ -1,9 +1,10 @@
 import { BrowserStorage, createClient, isPrivate, MemoryStorage, Nodes } from "../../sdk/index.js";
+import { reportIdleness } from "../../sdk/activity.js";
 import { withTimeout } from "../../sdk/retry.js";
 import { t } from "../i18n/translate.js";
 import { scoped } from "../lib/storage.js";
 import { Model } from "../state/model.js";
-import { options, requestSession, tellHost } from "./host.js";
+import { options, reload, requestSession, tellHost } from "./host.js";
 
 const storageWithin = 2000; // ms
 
@@ -27,8 +28,9 @@ class EmbeddedModel extends Model {
 /** Returns where drafts and unsent messages wait for the next page. The web client has another database, and each site its own part. */
 async function openStorage() {
   const storage = scoped(new BrowserStorage("chatnode-embed"), options.origin);
-  // Without `binary`, drafts stay out of localStorage, which the web client shares if the site is on the same domain.
-  return withTimeout(storage.get("usable"), storageWithin, "the storage").then(() => ({ ...storage, binary: false }), () => new MemoryStorage());
+  const usable = await withTimeout(storage.get("usable"), storageWithin, "the storage").then(() => storage, () => new MemoryStorage());
+  // If the site is on the web client's domain, both share localStorage and channels. Without `binary`, drafts stay out of localStorage.
+  return Object.assign(usable, { binary: false, channel: `chatnode-embed ${options.origin}` });
 }
 
 /** Connects with the site's token. The history stays in memory, because the frame does not learn when the user signs out of the site. */
@@ -44,7 +46,7 @@ export async function startModel() {
     });
     unused = "";
     if (next.user === user && next.conv === conv) return next.token;
-    location.reload(); // someone else has signed in to the site
+    reload(); // someone else has signed in to the site
     throw new Error("the site's user has changed");
   };
   const nodes = new Nodes(location.origin);
@@ -53,6 +55,7 @@ export async function startModel() {
   const session = { user, stored: false, http: client.http.bind(client) };
   const model = new EmbeddedModel(client, session, nodes, memory, () => {});
   nodes.discover();
+  reportIdleness(client);
   await model.start(conv);
   return { model, room: model.room(conv) };
 }

@@ -58,7 +58,8 @@ async function storedUnread(room, limit) {
   await room.restore();
   const { row, log } = room;
   const stored = log.newest?.entries ?? [];
-  const messages = stored.filter((entry) => isLiving(entry) && entry.seq > row.read).slice(0, limit);
+  const fromStart = log.newest && (log.newest.first || log.newest.low <= row.read + 1); // marking later messages as read would cover the missing ones
+  const messages = stored.filter((entry) => fromStart && isLiving(entry) && entry.seq > row.read).slice(0, limit);
   return { row, messages, threads: [], quoted: stored, more: messages.length < row.unread };
 }
 
