@@ -16,7 +16,7 @@ type Level uint32
 
 // The feature levels. A released level is frozen: its commands, rows and results never change.
 // New commands, rows and peer messages belong to the newest level. Give a new command that level
-// in tags.go, and describe the feature in [Level.Brings].
+// in tags.go, and describe the feature in levelfeatures.go.
 const (
 	Level1      Level = 1 // released in 0.1.0
 	Level2      Level = 2 // released in 0.2.0
@@ -31,57 +31,6 @@ const (
 	// LevelMax is the highest feature level that this binary supports.
 	LevelMax = levelNewest + levelsAhead
 )
-
-// Brings returns a summary of the features that l enables, for operators who are deciding whether
-// to finalize an upgrade. It returns "" if this binary does not support l.
-func (l Level) Brings() string {
-	switch {
-	case l > LevelMax:
-		return ""
-	case l > levelNewest:
-		return "a probe for tests of upgrades"
-	case l == Level8:
-		return "linking accounts to single sign-on; the sign-in history; push subscriptions that share a device; " +
-			"notifications about stopped incoming webhooks, and resuming them after a restore; copying table files to new replicas and backups"
-	case l == Level7:
-		return "two-factor sign-in; user groups; searching all public channels; confined tokens; push options for mobile apps; " +
-			"incoming webhooks that outlast password changes and expired sessions, and that admins can take over; " +
-			"no guests as successors of owners; continued SSO checks of demoted administrators; " +
-			"filtered conversation lists; read receipts only from members who have read; " +
-			"email notices of reminders; scheduled messages that keep their order; permissions in imports; one user per push endpoint"
-	case l == Level6:
-		return "guests; scheduled messages and reminders; custom emoji; the workspace's name and logo; " +
-			"permissions to pin messages and set the topic; last messages in the conversation list; " +
-			"more than 128 nodes, 256 Raft groups and four concurrent slot moves; the list index; " +
-			"password reset emails and the daily email quota that survive restarts; " +
-			"revoking email addresses, invite links and incoming webhooks after a password change or removal at an identity provider"
-	case l == Level5:
-		return "email; several reactions per user; archived channels; the list of followed threads; channels of 100,000 members; " +
-			"protection against late requests; recovery from timestamps in the future; search operators and word forms; extending an import; " +
-			"stricter rules for former readers, last owners, invite links, password links and disabled accounts; complete copies in reports"
-	case l == Level4:
-		return "image dimensions from the server; tus upload metadata; " +
-			"the application role and restricted tokens; message reports; erasing a user's messages; " +
-			"the before-send webhook; Slack-compatible incoming webhooks; history import; " +
-			"the change stream and cluster webhooks; " +
-			"bans, timed restrictions, the list of invite links and the report queue; succession of disabled owners; " +
-			"SCIM groups; searching users in the console; " +
-			"custom data on messages and profiles; streamed messages; edits that change the content type; " +
-			"the channel directory and default channels; changing history visibility; permissions to post, invite and mention everyone; " +
-			"custom statuses and do not disturb; " +
-			"link previews for corrected links; SSO sessions on several devices with Dex"
-	case l == Level3:
-		return "file attachments; end-to-end encrypted conversations; drafts; following threads; link previews; single sign-on and SCIM; " +
-			"adding Raft groups and moving slots; automatic TLS between nodes; single-use join tokens; the audit log; " +
-			"unread counts that exclude deleted messages; invitations that end when their creator loses the right to invite; " +
-			"no lifetime limits on edits and on rejoining; reactions with any emoji"
-	case l == Level2:
-		return "user IDs from identity providers, up to 120 characters; accounts; conversation lists with unread counts"
-	case l == Level1:
-		return "conversations"
-	}
-	return ""
-}
 
 // Require returns an error with the code [chat.Invalid] if l is below the level that a feature needs. The feature is a singular noun
 // phrase, such as "erasing a user".
