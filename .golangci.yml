@@ -45,6 +45,11 @@ linters:
     forbidigo:
       forbid:
         - {pattern: '^time\.(Now|Since|After|Sleep)$', msg: "replayed code takes its time from fsm.Stamp"}
+    gocritic: # only for new code, so scripts/lint.sh enables it
+      disable-all: true
+      enabled-checks: [evalOrder, ruleguard]
+      settings:
+        ruleguard: {rules: '${config-path}/scripts/lintrules/rules.go', failOn: all}
     revive:
       rules:
         - {name: blank-imports}

@@ -7,6 +7,8 @@
 #
 # The first run builds it, which takes minutes, and keeps it in the user's cache
 # directory (XDG_CACHE_HOME) for all clones that want the same version.
+#
+# gocritic checks the evaluation order and the size of conditions, but only in new code.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -31,21 +33,51 @@ build() {
 	rm -rf "$new"
 }
 
+# The lines of this commit predate the rules of gocritic.
+old_code=23ef50b7
+
+# run ARGUMENT... lints, and omits what gocritic finds in a line that old_code has too. That line may have been in another file, because
+# code that was only moved is not new. The linter prints each finding, its source line, and a line that marks the column.
+run() {
+	"$lint" run --enable gocritic --issues-exit-code 0 --show-stats=false --color never \
+		--uniq-by-line=false --max-same-issues 0 --max-issues-per-linter 0 "$@" |
+		awk '
+			function trimmed(line) { gsub(/^[ \t]+|[ \t]+$/, "", line); return line }
+			FILENAME != "-" { old[trimmed($0)]; next }
+			/^[^ \t]+:[0-9]+(:[0-9]+)?: / {
+				omit = 0
+				if (/\(gocritic\)$/) {
+					finding = $0
+					getline
+					omit = trimmed($0) in old || seen[finding]++
+					if (!omit) print finding
+				}
+				if (!omit) failed = 1
+			}
+			!omit { print }
+			END { exit failed }
+		' <(git grep -h '' "$old_code" -- '*.go') -
+}
+
 build
 # The linter compiles the packages that it checks. In the project's build configuration, they are already in the build cache.
 GOFLAGS=$(scripts/go.sh env GOFLAGS) CGO_ENABLED=$(scripts/go.sh env CGO_ENABLED)
 export GOFLAGS CGO_ENABLED
-case ${1:-} in
---build) exit ;;
-'') ;;
-*) exec "$lint" run "$@" ;;
-esac
+[[ ${1:-} != --build ]] || exit 0
+if ! git cat-file -e "$old_code^{commit}" 2>/dev/null; then
+	echo "lint: commit $old_code is needed to tell new code from old code. Run \`git fetch --unshallow\`." >&2
+	exit 1
+fi
+if (($#)); then
+	run "$@"
+	exit
+fi
 
-"$lint" run ./...
+run ./...
 # Also lint the packages that have files behind one of this project's build tags. .golangci.yml already sets e2e.
 own_tags() {
 	git grep -hE '^//go:build ' -- '*.go' | cut -d' ' -f2- | grep -oE '[a-z0-9_]+' | sort -u |
-		grep -vxF -e e2e -e unix -e cgo -e race -f <(go tool dist list | tr / '\n')
+		grep -vxF -e e2e -e unix -e cgo -e race -e ruleguard -f <(go tool dist list | tr / '\n')
 }
 tags=$(own_tags | paste -sd, -)
-"$lint" run --build-tags "e2e,$tags" $(git grep -lwE "^//go:build .*(${tags//,/|})" -- '*.go' | xargs -n 1 dirname | sort -u | sed 's|^|./|')
+run --build-tags "e2e,$tags" $(git grep -lwE "^//go:build .*(${tags//,/|})" -- '*.go' | xargs -n 1 dirname | sort -u | sed 's|^|./|')
