@@ -13,7 +13,7 @@ import (
 	"github.com/chatnode/chatnode/internal/origin"
 	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/service/account/accounttest"
-	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/service/writes"
 )
 
 // newHouse is a server where people sign in.
@@ -33,7 +33,7 @@ func newHouse(t *testing.T) (*Server, *account.Service) {
 	verifier.Live = accounts.Live
 	l := newLog(t)
 	s, err := New(DefaultConfig(), Deps{
-		Backend: l, Registry: session.NewRegistry(), Sender: session.NewSender(session.SenderDeps{Backend: l}),
+		Backend: l, Sender: writes.NewSender(writes.SenderDeps{Backend: l}),
 		Tails: l.open, Verifier: verifier, Accounts: accounts, Now: time.Now,
 		Origins: origin.NewGuard(origin.Rules{}, false, slog.New(slog.DiscardHandler)), Logger: slog.New(slog.DiscardHandler),
 	})

@@ -21,28 +21,37 @@ import (
 	"github.com/chatnode/chatnode/service/account/sso"
 	"github.com/chatnode/chatnode/service/authz"
 	"github.com/chatnode/chatnode/service/changestream"
+	"github.com/chatnode/chatnode/service/convlist"
 	"github.com/chatnode/chatnode/service/incoming"
 	"github.com/chatnode/chatnode/service/presence"
-	"github.com/chatnode/chatnode/service/session"
-	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/service/queries"
+	"github.com/chatnode/chatnode/service/writes"
 )
+
+// Backend gives access to the replicated log. A node's router implements it.
+type Backend interface {
+	writes.Backend
+	queries.Backend
+	convlist.Backend
+}
 
 // Deps is what the routes stand on.
 type Deps struct {
 	CutOff func() bool       // reports whether this process reaches no quorum; may be nil
 	CPU    *cpubudget.Budget // nil means that the process is never overloaded
 
-	Backend   session.Backend
-	Marks     *session.Marks                                                              // of the whole node
-	Follow    func(user chat.UserID, seq uint64, moved func(shard.GroupID)) (stop func()) // as [session.Deps] has it
+	Backend   Backend
+	Marks     *writes.Marks // of the whole node
+	Follow    convlist.Follow
 	Presence  *presence.Tracker
 	Typing    func(chat.ConvID, chat.UserID) // see [session.Deps]
-	Sharing   *session.Sharing
-	Registry  *session.Registry
-	Sender    *session.Sender // shared with the WebSocket API
+	Sharing   *queries.Sharing
+	Shedder   *queries.Shedder // shared with the WebSocket API; nil rejects no read
+	Sender    *writes.Sender   // shared with the WebSocket API
 	Incoming  *incoming.Service
-	Tracer    *trace.Tracer // nil if tracing is disabled
-	Tails     session.Tails
+	Tracer    *trace.Tracer                           // nil if tracing is disabled
+	Tails     func(id chat.ConvID, moved func()) Tail // for long polls; see [session.Tails]
+	Listen    Listen                                  // for event streams
 	Changes   *changestream.Stream
 	Verifier  *auth.Verifier
 	Accounts  *account.Service                        // nil when nobody signs in here
@@ -54,7 +63,7 @@ type Deps struct {
 	Places    int                                     // for connections, to name in a refusal
 	Writes    *ratelimit.Rate                         // of each user; nil for any
 	BadTokens *ratelimit.Rate                         // of each address; nil for any
-	Meter     session.Meter                           // nil for none
+	Meter     Meter                                   // nil for none
 	Now       func() time.Time
 	Logger    *slog.Logger
 	Routes    []Route // served beside the API: sockets, health, metrics, control
@@ -80,18 +89,16 @@ func ReadMethods() []string { return []string{http.MethodGet, http.MethodHead} }
 // Server answers HTTP requests. It holds no connection and no state of a
 // client, so any server of the cluster can answer any request.
 type Server struct {
-	cfg          Config
-	deps         Deps
-	echo         *echo.Echo
-	endpoints    []Endpoint
-	rules        map[routeKey]authz.Rule
-	eventsConfig session.Config
-	eventsDeps   session.Deps // of the sessions behind event streams
-	changes      session.Changes
-	slots        chan struct{}   // one per request in work
-	waiters      chan struct{}   // one per long poll that waits
-	always       map[string]bool // paths of the routes that say so
-	transfers    chan struct{}   // one per body that comes and large answer that goes
+	cfg       Config
+	deps      Deps
+	echo      *echo.Echo
+	endpoints []Endpoint
+	rules     map[routeKey]authz.Rule
+	changes   writes.Changes
+	slots     chan struct{}   // one per request in work
+	waiters   chan struct{}   // one per long poll that waits
+	always    map[string]bool // paths of the routes that say so
+	transfers chan struct{}   // one per body that comes and large answer that goes
 
 	drain drain
 }
@@ -102,12 +109,8 @@ func New(cfg Config, deps Deps) (*Server, error) {
 		return nil, fmt.Errorf("api: %w", err)
 	}
 	s := &Server{
-		cfg: cfg, deps: deps, echo: echo.New(), eventsConfig: session.DefaultConfig(),
-		eventsDeps: session.Deps{
-			Clock: deps.Clock, CPU: deps.CPU,
-			Backend: deps.Backend, Marks: deps.Marks, Follow: deps.Follow, Tails: deps.Tails, Registry: deps.Registry, Logger: deps.Logger,
-		},
-		changes: session.Changes{Backend: deps.Backend, Presence: deps.Presence, UserGroups: deps.Sender.UserGroups(), Wait: cfg.ProposeWait},
+		cfg: cfg, deps: deps, echo: echo.New(),
+		changes: writes.Changes{Backend: deps.Backend, Presence: deps.Presence, UserGroups: deps.Sender.UserGroups(), Wait: cfg.ProposeWait},
 		slots:   make(chan struct{}, cfg.RequestsMax),
 		waiters: make(chan struct{}, cfg.WaitersMax), transfers: make(chan struct{}, cfg.TransfersMax),
 		drain: drain{begun: make(chan struct{})}, always: make(map[string]bool),

@@ -12,13 +12,12 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
-	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/origin"
 	"github.com/chatnode/chatnode/internal/rtt"
-	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
+	"github.com/chatnode/chatnode/service/writes"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
@@ -117,8 +116,6 @@ func (l *log) follow(chat.UserID, uint64, func(shard.GroupID)) (stop func()) { r
 
 // tail tells of new entries; what they are is read.
 type tail struct {
-	session.Tail // the api asks for nothing but what is here
-
 	l     *log
 	id    chat.ConvID
 	moved func()
@@ -126,7 +123,7 @@ type tail struct {
 
 func (*tail) SetHead(chat.Seq) {}
 
-func (l *log) open(id chat.ConvID, _ bool, moved func()) session.Tail {
+func (l *log) open(id chat.ConvID, moved func()) Tail {
 	t := &tail{l: l, id: id, moved: moved}
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -136,8 +133,6 @@ func (l *log) open(id chat.ConvID, _ bool, moved func()) session.Tail {
 	l.tails[id][t] = true
 	return t
 }
-
-func (*tail) SetVisible([]rows.Interval, bool) {}
 
 func (t *tail) HeadFor(_, _ chat.Seq, _ chat.UserID) chat.Seq {
 	t.l.mu.Lock()
@@ -206,7 +201,7 @@ func newServer(t *testing.T, edit func(*Config)) (*Server, *log, func(user strin
 		t.Fatal(err)
 	}
 	s, err := New(cfg, Deps{
-		Backend: l, Marks: session.NewMarks(l), Follow: l.follow, Registry: session.NewRegistry(), Sender: session.NewSender(session.SenderDeps{Backend: l}),
+		Backend: l, Marks: writes.NewMarks(l), Follow: l.follow, Sender: writes.NewSender(writes.SenderDeps{Backend: l}),
 		Tails:    l.open,
 		Verifier: auth.NewVerifier(scheme, time.Now, nil), Now: time.Now,
 		Origins: origin.NewGuard(rules, false, slog.New(slog.DiscardHandler)),

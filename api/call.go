@@ -19,9 +19,10 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/late"
 	"github.com/chatnode/chatnode/internal/httpgzip"
+	"github.com/chatnode/chatnode/internal/retryafter"
 	"github.com/chatnode/chatnode/service/authz"
 	"github.com/chatnode/chatnode/service/guest"
-	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/service/writes"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -83,7 +84,7 @@ const headerCluster = "Chatnode-Cluster"
 
 func (s *Server) nameCluster(next echo.HandlerFunc) echo.HandlerFunc {
 	return func(c echo.Context) error {
-		if id := session.ClusterOf(s.deps.Backend); id != "" {
+		if id := router.ClusterOf(s.deps.Backend); id != "" {
 			c.Response().Header().Set(headerCluster, id)
 		}
 		return next(c)
@@ -152,7 +153,7 @@ func (c *call) authorize() (err error) {
 	c.verified = deps.Now()
 	c.SetRequest(WithIdempotencyKey(c.Request(), c.who.User))
 	c.device, err = deviceOf(c.who, c.Request().Header.Get(headerDevice))
-	return cmp.Or(session.CheckCaller(deps.Backend.Level(), &c.who), c.rule.Admit(&c.who, deps.Writes), err)
+	return cmp.Or(authz.CheckCaller(deps.Backend.Level(), &c.who), c.rule.Admit(&c.who, deps.Writes), err)
 }
 
 // confineGuest returns an error if the caller is a guest who cannot use the conversation in the path or in the parameter conv.
@@ -193,7 +194,7 @@ func (c *call) readPath() error {
 			c.conv = chat.ConvID(value)
 			err = cmp.Or(
 				require(chat.ValidConvID(value), "the conversation ID in the path must be "+wire.IDRule),
-				session.CheckLevel(c.s.deps.Backend.Level(), &wire.Header{Conv: c.conv}),
+				writes.CheckLevel(c.s.deps.Backend.Level(), &wire.Header{Conv: c.conv}),
 			)
 		case "seq":
 			seq, bad := strconv.ParseUint(value, 10, 53)
@@ -245,7 +246,7 @@ func require(ok bool, rule string) error {
 }
 
 func busy(limit int, what string) error {
-	return session.RetryAfter(chat.Busy, fmt.Sprintf("this node has reached its limit of %d concurrent %s; try again shortly", limit, what), 100*time.Millisecond)
+	return retryafter.Error(chat.Busy, fmt.Sprintf("this node has reached its limit of %d concurrent %s; try again shortly", limit, what), 100*time.Millisecond)
 }
 
 // keyOf reads an Idempotency-Key, which the draft of the IETF for that header puts in

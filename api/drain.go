@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/internal/retryafter"
 )
 
 // drain tracks whether the server is draining, that is, moving its clients to other nodes. Long polls are rejected
@@ -51,5 +51,5 @@ func (s *Server) draining() <-chan struct{} {
 func (s *Server) drained() error {
 	s.drain.mu.Lock()
 	defer s.drain.mu.Unlock()
-	return session.RetryAfter(chat.ShuttingDn, "this node is draining; connect to another node", max(time.Millisecond, rand.N(s.drain.spread)))
+	return retryafter.Error(chat.ShuttingDn, "this node is draining; connect to another node", max(time.Millisecond, rand.N(s.drain.spread)))
 }

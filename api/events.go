@@ -2,15 +2,16 @@ package api
 
 import (
 	"bytes"
+	"context"
 	"net/http"
 	"strconv"
 	"time"
 
 	"github.com/labstack/echo/v4"
 
+	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/wake"
-	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -22,16 +23,27 @@ const (
 	eventsRestart = 2 * time.Second  // the default reconnection delay for clients
 )
 
-// stream is a session transport that writes server-sent events to an HTTP response.
+// Subscription delivers the entries of one conversation as frames of the WebSocket API. A [session.Session] implements it.
+type Subscription interface {
+	// NextText returns the next frame. If there is none, it returns "", and reports whether the subscription has ended.
+	NextText() (text string, ended bool)
+	// Tick ends the subscription if its token has expired or its client has stopped reading.
+	Tick(now time.Time)
+	// End queues a bye frame after the pending output.
+	End(code chat.Code, msg string, retryAfter time.Duration, now time.Time)
+	Close()
+}
+
+// Listen opens a [Subscription]. The callback `wake` signals that it has a frame, and must not block.
+type Listen func(ctx context.Context, wake func(), who auth.Principal, subscribe *wire.SubscribeRequest) Subscription
+
+// stream writes server-sent events to an HTTP response.
 type stream struct {
 	out   *http.ResponseController
 	w     http.ResponseWriter
 	ready wake.Signal // notified when the session has output
 	buf   bytes.Buffer
 }
-
-// Wake implements [session.Transport].
-func (t *stream) Wake() { t.ready.Notify() }
 
 // events streams the entries of a conversation. It runs a session with one subscription, so ordering, catch-up and the removal
 // of a member work as they do over WebSocket.
@@ -52,7 +64,7 @@ func (s *Server) events(c *call) error {
 	return c.waiting("long polls and event streams", func() error {
 		t := &stream{w: c.Response(), out: http.NewResponseController(c.Response()), ready: wake.New()}
 		_ = t.out.SetReadDeadline(time.Time{}) // the read deadline would cancel the request
-		on := session.Listen(c.ctx(), &s.eventsConfig, &s.eventsDeps, t, c.who, subscribe)
+		on := s.deps.Listen(c.ctx(), t.ready.Notify, c.who, subscribe)
 		defer on.Close()
 		return s.stream(c, t, on)
 	})
@@ -60,7 +72,7 @@ func (s *Server) events(c *call) error {
 
 // stream writes the session's output until the session ends or the client disconnects. It returns an error if the subscription
 // is rejected.
-func (s *Server) stream(c *call, t *stream, on *session.Session) error {
+func (s *Server) stream(c *call, t *stream, on Subscription) error {
 	ticker := time.NewTicker(time.Second)
 	defer ticker.Stop()
 	written, draining := time.Now(), s.draining()
@@ -103,14 +115,13 @@ func (s *Server) stream(c *call, t *stream, on *session.Session) error {
 }
 
 // fill moves the session's pending frames into the buffer as events.
-func (t *stream) fill(on *session.Session, begun bool) (ended bool, err error) {
+func (t *stream) fill(on Subscription, begun bool) (ended bool, err error) {
 	for t.buf.Len() < wire.FrameBytesMax {
-		f, end := on.NextFrame()
-		if f == nil {
-			return end != nil, nil
+		text, over := on.NextText()
+		if text == "" {
+			return over, nil
 		}
-		d := wire.NewDecoder(string(f.Text))
-		on.Release(f)
+		d := wire.NewDecoder(text)
 		for d.Next() {
 			var r wire.Reply
 			if err := d.Reply(&r); err != nil {
@@ -127,7 +138,7 @@ func (t *stream) fill(on *session.Session, begun bool) (ended bool, err error) {
 			return true, nil
 		}
 	}
-	t.Wake() // continue after the buffer has been written
+	t.ready.Notify() // continue after the buffer has been written
 	return false, nil
 }
 

@@ -16,7 +16,9 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/origin"
 	"github.com/chatnode/chatnode/internal/testkit/conform"
+	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
+	"github.com/chatnode/chatnode/wire"
 )
 
 // eventsNode is a server over a cluster in memory, whose tokens are names.
@@ -24,8 +26,13 @@ func eventsNode(t *testing.T) (*sessiontest.Cluster, *Server, string) {
 	t.Helper()
 	c := sessiontest.New(t)
 	deps := c.Deps()
+	listener := session.NewListener(deps)
 	s, err := New(DefaultConfig(), Deps{
-		Backend: c, Marks: deps.Marks, Follow: deps.Follow, Registry: deps.Registry, Sender: deps.Sender, Tails: deps.Tails,
+		Backend: c, Marks: deps.Marks, Follow: deps.Follow, Sender: deps.Sender,
+		Tails: func(id chat.ConvID, moved func()) Tail { return c.Tails(id, false, moved) },
+		Listen: func(ctx context.Context, wake func(), who auth.Principal, subscribe *wire.SubscribeRequest) Subscription {
+			return listener.Listen(ctx, wake, who, subscribe)
+		},
 		Verifier: auth.NewVerifier(names{}, time.Now, nil), Now: time.Now,
 		Origins: origin.NewGuard(origin.Rules{}, false, deps.Logger), Logger: slog.New(slog.DiscardHandler),
 	})

@@ -13,7 +13,8 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/internal/wake"
-	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/service/convlist"
+	"github.com/chatnode/chatnode/service/writes"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
@@ -33,9 +34,15 @@ func (s *Server) feed(c *call) error {
 	}
 	wait := q.wait(s.cfg.WaitMax, "token")
 	if wait == 0 {
-		return c.reply(c.fetch(req))
+		return c.reply(c.fetchFeed(req))
 	}
 	return c.waiting("long polls", func() error { return s.pollFeed(c, req, wait) })
+}
+
+func (c *call) fetchFeed(req *wire.FeedRequest) (*wire.Reply, error) {
+	return timed(c, func(ctx context.Context) (*wire.Reply, error) {
+		return convlist.Fetch(ctx, c.s.deps.Backend, &c.who, req)
+	})
 }
 
 // feedFilter reads the filter of a conversation list. It returns nil if there is no condition.
@@ -81,7 +88,7 @@ func (s *Server) pollFeed(c *call, req *wire.FeedRequest, wait time.Duration) er
 		if err := c.reverify(); err != nil {
 			return err
 		}
-		rep, err := c.fetch(req)
+		rep, err := c.fetchFeed(req)
 		if err != nil || len(rep.Feed.Rows) > 0 || over {
 			return c.reply(rep, err)
 		}
@@ -146,7 +153,7 @@ func (s *Server) changeRow(c *call) error {
 		return err
 	}
 	req.Head().Conv = c.conv
-	if err := session.CheckLevel(s.deps.Backend.Level(), req); err != nil {
+	if err := writes.CheckLevel(s.deps.Backend.Level(), req); err != nil {
 		return err
 	}
 	return c.reply(s.propose(c, req))

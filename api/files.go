@@ -13,10 +13,10 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/internal/retryafter"
 	"github.com/chatnode/chatnode/service/authz"
 	"github.com/chatnode/chatnode/service/files"
 	"github.com/chatnode/chatnode/service/files/gateway"
-	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -225,7 +225,7 @@ func (c *call) interrupted() func() error {
 	return func() error {
 		select {
 		case <-begun:
-			return session.RetryAfter(chat.ShuttingDn, "this node is draining; resume the transfer on another node", time.Millisecond)
+			return retryafter.Error(chat.ShuttingDn, "this node is draining; resume the transfer on another node", time.Millisecond)
 		default:
 		}
 		if err := c.reverify(); chat.CodeOf(err) == chat.Unauthenticated || chat.CodeOf(err) == chat.NotFound { // a transfer outlasts a leader change

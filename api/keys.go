@@ -3,7 +3,7 @@ package api
 import (
 	"cmp"
 
-	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/service/writes"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -14,7 +14,7 @@ func (s *Server) keys(c *call) error {
 	if err != nil {
 		return err
 	}
-	if err := cmp.Or(session.CheckLevel(s.deps.Backend.Level(), req), req.Check()); err != nil {
+	if err := cmp.Or(writes.CheckLevel(s.deps.Backend.Level(), req), req.Check()); err != nil {
 		return err
 	}
 	return c.reply(c.fetch(req))

@@ -10,7 +10,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/ratelimit"
-	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/internal/retryafter"
 )
 
 // answerBytesFree is the size of the largest response that does not count against the limit on concurrent transfers (requests that wait for
@@ -36,7 +36,7 @@ func (s *Server) admit(next echo.HandlerFunc) echo.HandlerFunc {
 		}
 		rc, until := http.NewResponseController(c.Response().Writer), time.Now().Add(refusalWait)
 		_ = errors.Join(rc.SetReadDeadline(until), rc.SetWriteDeadline(until)) // see limitWriting for why the error is ignored
-		return session.RetryAfter(chat.Busy,
+		return retryafter.Error(chat.Busy,
 			fmt.Sprintf("this node has reached its limit of %d connections; try again or use another node", s.deps.Places), time.Second)
 	}
 }
@@ -50,7 +50,7 @@ func (s *Server) limitGuesses(next echo.HandlerFunc) echo.HandlerFunc {
 		}
 		from := ratelimit.Network(ratelimit.Host(r))
 		if wait := s.deps.BadTokens.Wait(from); wait > 0 {
-			return session.RetryAfter(chat.RateLimited, "too many invalid tokens from this IP address; the rate limit is "+s.deps.BadTokens.String(), wait)
+			return retryafter.Error(chat.RateLimited, "too many invalid tokens from this IP address; the rate limit is "+s.deps.BadTokens.String(), wait)
 		}
 		err := next(c)
 		if chat.CodeOf(err) == chat.Unauthenticated {

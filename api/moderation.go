@@ -10,7 +10,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
-	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/service/writes"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -42,9 +42,9 @@ func (s *Server) restrict(ban, lift bool) handler {
 		if err := cmd.Check().Err("restrict"); err != nil {
 			return err
 		}
-		var next session.Succession
+		var next writes.Succession
 		if ban && !lift && c.who.IsApp() {
-			if next, err = session.PlanSuccession(c.ctx(), s.deps.Backend, s.deps.Backend.Level(), c.conv, c.who.User, chat.Change{User: cmd.User}); err != nil {
+			if next, err = writes.PlanSuccession(c.ctx(), s.deps.Backend, s.deps.Backend.Level(), c.conv, c.who.User, chat.Change{User: cmd.User}); err != nil {
 				return err
 			}
 			cmd.Successor = next.Successor

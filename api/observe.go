@@ -4,11 +4,21 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/labstack/echo/v4"
 
+	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/trace"
 )
+
+// Meter records metrics about client requests. It is called for every request, so it must be cheap.
+type Meter interface {
+	Received()
+	Failed(chat.Code)
+	Read(took time.Duration)
+	Wrote(took time.Duration)
+}
 
 // measure records metrics for client requests, and traces a sample of them. It skips admin requests, health probes and static
 // files. WebSocket sessions record their own metrics.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/service/presence"
-	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/service/queries"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -31,7 +31,7 @@ func (s *Server) presence(c *call) error {
 		if err != nil {
 			return nil, err
 		}
-		return s.deps.Presence.Look(ctx, c.who.User, seen.Users, session.Knows(s.deps.Backend), pauses), nil
+		return s.deps.Presence.Look(ctx, c.who.User, seen.Users, queries.Knows(s.deps.Backend), pauses), nil
 	})
 	return c.reply(&wire.Reply{Type: wire.PresenceType, Conv: conv, Presence: wire.PresenceBody{Users: found}}, err)
 }

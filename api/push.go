@@ -7,7 +7,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/service/authz"
 	"github.com/chatnode/chatnode/service/push"
-	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/service/writes"
 	"github.com/chatnode/chatnode/web/locales"
 )
 
@@ -51,7 +51,7 @@ func (s *Server) setPushTarget(c *call, t push.Target) error {
 			WithReason(chat.ReasonFeatureDisabled)
 	}
 	if t.Notices { // a node of an older release would post every entry to the webhook, instead of only notifications
-		if err := session.NeedLevel3(s.deps.Backend.Level(), "push"); err != nil {
+		if err := writes.NeedLevel3(s.deps.Backend.Level(), "push"); err != nil {
 			return err
 		}
 	}

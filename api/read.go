@@ -11,7 +11,8 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/internal/wake"
-	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/service/queries"
+	"github.com/chatnode/chatnode/service/writes"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -26,7 +27,7 @@ func timed[T any](c *call, read func(context.Context) (T, error)) (v T, err erro
 	if c.query.Has("wait") { // a long poll is a delivery
 		v, err = read(ctx)
 	} else {
-		v, err = session.ReadOrShed(ctx, &c.s.eventsDeps, read)
+		v, err = queries.ReadOrShed(ctx, c.s.deps.Shedder, read)
 	}
 	return v, ended(ctx, err)
 }
@@ -34,7 +35,7 @@ func timed[T any](c *call, read func(context.Context) (T, error)) (v T, err erro
 // fetch answers a request as the WebSocket would.
 func (c *call) fetch(req wire.Request) (*wire.Reply, error) {
 	return timed(c, func(ctx context.Context) (*wire.Reply, error) {
-		return session.FetchFor(ctx, c.s.deps.Backend, &c.who, req)
+		return queries.FetchFor(ctx, c.s.deps.Backend, &c.who, req)
 	})
 }
 
@@ -66,7 +67,7 @@ func (s *Server) view(name string) handler {
 		} else if q.Has("view") && q.Get("view") != name {
 			q.fault("view", name)
 		}
-		q.err = cmp.Or(q.err, session.CheckLevel(s.deps.Backend.Level(), req))
+		q.err = cmp.Or(q.err, writes.CheckLevel(s.deps.Backend.Level(), req))
 		return c.page(c.fetch(req))
 	}
 }
@@ -77,7 +78,14 @@ func (s *Server) entries(c *call) error {
 	if wait == 0 {
 		return c.page(c.fetch(req))
 	}
-	return c.waiting("long polls", func() error { return s.poll(c, session.HistoryQuery(req, c.reader()), wait) })
+	return c.waiting("long polls", func() error { return s.poll(c, queries.HistoryQuery(req, c.reader()), wait) })
+}
+
+// Tail tells a long poll how far a conversation has grown. It is the part of a [session.Tail] that needs no entries.
+type Tail interface {
+	SetHead(head chat.Seq)
+	HeadFor(after, since chat.Seq, user chat.UserID) chat.Seq
+	Close()
 }
 
 // busyPollWait is the least wait of a poll whose read was one too many, and the spread
@@ -90,7 +98,7 @@ const busyPollWait = 50 * time.Millisecond
 // so no entry falls between reading and waiting.
 func (s *Server) poll(c *call, q reads.Query, wait time.Duration) error {
 	moved := wake.New()
-	tail := s.deps.Tails(c.conv, false, moved.Notify)
+	tail := s.deps.Tails(c.conv, moved.Notify)
 	defer tail.Close()
 	tail.SetHead(0) // the read below neither waits for the stream nor has to be linearizable
 	defer s.deps.Presence.Poll(c.who.User)()
@@ -113,7 +121,7 @@ func (s *Server) poll(c *call, q reads.Query, wait time.Duration) error {
 		case err != nil:
 			return err
 		case len(got.Entries) > 0 || !got.Grows():
-			return c.page(session.PageReply(&q, &got), nil)
+			return c.page(queries.PageReply(&q, &got), nil)
 		// The leader tells of an entry before its own state shows it, and long before
 		// another replica does. Nothing tells of it again, so what is known to be there
 		// is read as of now, at any level.
@@ -133,7 +141,7 @@ func (s *Server) poll(c *call, q reads.Query, wait time.Duration) error {
 			if last == nil {
 				return err
 			}
-			return c.page(session.PageReply(&q, last), nil)
+			return c.page(queries.PageReply(&q, last), nil)
 		case <-c.ctx().Done():
 			return c.gone()
 		}

@@ -5,8 +5,8 @@ import (
 	"context"
 	"strings"
 
+	"github.com/chatnode/chatnode/service/queries"
 	"github.com/chatnode/chatnode/service/search"
-	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -21,7 +21,7 @@ func (q *query) search() *wire.SearchRequest {
 func (s *Server) search(c *call) error {
 	q := &c.query
 	req := q.search()
-	query, err := session.SearchQuery(req, &c.who, s.deps.Backend.Level())
+	query, err := queries.SearchQuery(req, &c.who, s.deps.Backend.Level())
 	if q.err != nil || err != nil {
 		return cmp.Or(q.err, err)
 	}
@@ -38,7 +38,7 @@ func (s *Server) search(c *call) error {
 		q.err = cmp.Or(q.err, query.Before(q.Get("before"), zone))
 	}
 	found, err := timed(c, func(ctx context.Context) (wire.Found, error) {
-		return session.Search(ctx, s.deps.Backend, query, req.Place)
+		return queries.Search(ctx, s.deps.Backend, query, req.Place)
 	})
 	return c.reply(&wire.Reply{Type: wire.Search, Found: found}, err)
 }

@@ -5,7 +5,8 @@ import (
 	"context"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/service/queries"
+	"github.com/chatnode/chatnode/service/writes"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -29,7 +30,7 @@ func (s *Server) markThread(c *call) error {
 // so they need no Idempotency-Key.
 func (s *Server) ownThread(c *call, req wire.Request) error {
 	req.Head().Conv = c.conv
-	if err := cmp.Or(session.CheckLevel(s.deps.Backend.Level(), req), req.Check()); err != nil {
+	if err := cmp.Or(writes.CheckLevel(s.deps.Backend.Level(), req), req.Check()); err != nil {
 		return err
 	}
 	if req.Type() == wire.Thread {
@@ -42,6 +43,6 @@ func (s *Server) ownThread(c *call, req wire.Request) error {
 func (s *Server) threads(c *call) error {
 	limit := int(c.query.number("limit", 1, chat.ThreadsPageMax))
 	return c.ok(timed(c, func(ctx context.Context) (chat.ThreadPage, error) {
-		return session.Threads(ctx, s.deps.Backend, c.who.User, c.query.Get("page"), limit)
+		return queries.Threads(ctx, s.deps.Backend, c.who.User, c.query.Get("page"), limit)
 	}))
 }

@@ -6,7 +6,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/service/authz"
-	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/service/queries"
 	"github.com/chatnode/chatnode/service/usergroup"
 )
 
@@ -49,6 +49,6 @@ func (s *Server) userGroup(c *call) error {
 
 func (s *Server) userGroupReach(c *call) error {
 	return c.ok(timed(c, func(ctx context.Context) (chat.UserGroupReach, error) {
-		return usergroup.Reach(ctx, s.deps.Backend, c.name, c.conv, c.who.User, session.ReaderOf(&c.who))
+		return usergroup.Reach(ctx, s.deps.Backend, c.name, c.conv, c.who.User, queries.ReaderOf(&c.who))
 	}))
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/trace"
-	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/service/writes"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -35,7 +35,7 @@ func (s *Server) write(t wire.Type) handler {
 			return invalid("the id field in the request body differs from the header " + headerIdempotency + "; remove id from the body")
 		}
 		h.ID, h.Capitals, h.Conv = id, chat.CapitalsOf(strings.Trim(key, `"`)), cmp.Or(c.conv, h.Conv)
-		if err := cmp.Or(session.CheckLevel(s.deps.Backend.Level(), req), c.complete(req), req.Check()); err != nil {
+		if err := cmp.Or(writes.CheckLevel(s.deps.Backend.Level(), req), c.complete(req), req.Check()); err != nil {
 			return err
 		}
 		rep, err := s.propose(c, req)
@@ -82,7 +82,7 @@ func (c *call) complete(req wire.Request) error {
 	case *wire.SendRequest:
 		if req.To != "" { // the path has to agree, so that a retry meets the same log
 			req.Conv = ""
-			return cmp.Or(session.CheckPeer(c.s.deps.Backend, c.who.User, req.To), require(c.conv == chat.DirectID(c.who.User, req.To),
+			return cmp.Or(writes.CheckPeer(c.s.deps.Backend, c.who.User, req.To), require(c.conv == chat.DirectID(c.who.User, req.To),
 				"if the to field is set, the path must contain the ID of the direct conversation with that user: d~ followed by both user IDs in sorted order"))
 		}
 	}
@@ -104,10 +104,10 @@ func (s *Server) propose(c *call, req wire.Request) (*wire.Reply, error) {
 		invite.Code = s.deps.Accounts.ConversationCode(c.conv, c.who.User, invite.ID) // the same for a retry
 	}
 	done, span := make(chan outcome, 1), trace.From(c.ctx())
-	var attempt session.Attempt
+	var attempt writes.Attempt
 	switch mark, isMark := req.(*wire.MarkRequest); {
 	case s.deps.Sender.Handles(req):
-		m := session.NewOutgoing(req, &c.who, c.device, span, func(r fsm.Result, err error) {
+		m := writes.NewOutgoing(req, &c.who, c.device, span, func(r fsm.Result, err error) {
 			done <- outcome{&wire.Reply{Type: wire.Ack, Ack: r.Ack}, cmp.Or(err, r.Err(req.Type().String()))}
 		})
 		if err := s.deps.Sender.Prepare(c.ctx(), m); err != nil {
@@ -119,7 +119,7 @@ func (s *Server) propose(c *call, req wire.Request) (*wire.Reply, error) {
 	default:
 		changes := s.changes
 		changes.Session = c.who.Epoch
-		changes.Backend = session.BackendForChange(session.Traced(session.WithKey(s.deps.Backend, router.KeyOf(c.ctx())), span), &c.who, req)
+		changes.Backend = writes.BackendForChange(writes.Traced(writes.WithKey(s.deps.Backend, router.KeyOf(c.ctx())), span), &c.who, req)
 		changes.Propose(req, c.who.User, c.device, s.deps.Now(), func(rep *wire.Reply, err error) { done <- outcome{rep, err} })
 	}
 	select {

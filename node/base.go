@@ -33,6 +33,7 @@ import (
 	"github.com/chatnode/chatnode/service/presence"
 	"github.com/chatnode/chatnode/service/push/provider"
 	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/service/writes"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/shard/store"
@@ -82,7 +83,7 @@ type base struct {
 	hub      *fanout.Hub
 	clients  *clientServer
 	sessions *session.Registry
-	sender   *session.Sender
+	sender   *writes.Sender
 	routes   []api.Route // client port routes specific to a node or a front-end
 	uploads  uploads
 	changes  changeStream

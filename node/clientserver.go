@@ -23,8 +23,10 @@ import (
 	"github.com/chatnode/chatnode/node/metrics"
 	"github.com/chatnode/chatnode/service/authz"
 	"github.com/chatnode/chatnode/service/fanout"
+	"github.com/chatnode/chatnode/service/queries"
 	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/service/usergroup"
+	"github.com/chatnode/chatnode/service/writes"
 	"github.com/chatnode/chatnode/web"
 	"github.com/chatnode/chatnode/wire"
 	"github.com/chatnode/chatnode/wire/imports"
@@ -66,18 +68,18 @@ func (n *base) startClientServer(ctx context.Context, client net.Listener, feeds
 	if err != nil {
 		return err
 	}
-	marks, accesses, sharing := session.NewMarks(b), session.NewAccesses(b), session.NewSharing(b)
+	marks, accesses, sharing := writes.NewMarks(b), session.NewAccesses(b), queries.NewSharing(b)
 	marks.Presence = n.present
 	n.onStop("accesses", func() { accesses.Close(); sharing.Close() })
 	previews, err := n.startPreviews(base)
 	if err != nil {
 		return err
 	}
-	sender := session.NewSender(session.SenderDeps{
+	sender := writes.NewSender(writes.SenderDeps{
 		Backend: b, Files: n.uploads.service, Previews: previews, Privacy: n.cfg.Private.rules(),
 		LinksRegister: func(ctx context.Context, u chat.UserID) (bool, error) { return n.accounts.InvitesNewUsers(ctx, u) }, // n.accounts is set later
 		CheckInviter:  func(who *auth.Principal, req wire.Request) error { return n.accounts.CheckLinkRequest(who, req) },
-		Reports:       session.NewReports(b, chat.ConvID(n.cfg.Reports.Conv)),
+		Reports:       writes.NewReports(b, chat.ConvID(n.cfg.Reports.Conv)),
 		BeforeSend:    n.startBeforeSend(),
 		UserGroups:    usergroup.NewExpander(b, b.RoundTrip()),
 	})
@@ -87,7 +89,7 @@ func (n *base) startClientServer(ctx context.Context, client net.Listener, feeds
 		Email:   n.mailer != nil,
 		Backend: b, Marks: marks, Follow: n.follows.OpenAfter, Presence: n.present, Typing: n.typing, Verify: n.verifySocket,
 		Registry: session.NewRegistry(), Writes: limits.writes, Accesses: accesses, Sharing: sharing, Node: string(n.self), Logger: n.log,
-		Sender: sender, Meter: n.metrics.Requests("ws"), Tracer: n.tracer, CPU: n.cpu,
+		Sender: sender, Meter: n.metrics.Requests("ws"), Tracer: n.tracer, CPU: n.cpu, Shedder: queries.NewShedder(n.cpu, b),
 		Tails: func(id chat.ConvID, live bool, moved func()) session.Tail { return n.hub.OpenAndRead(id, live, moved) },
 	}
 	n.sessions, n.sender = deps.Registry, sender
@@ -206,14 +208,19 @@ func (n *base) handler(
 		routes = append(routes, api.Route{Methods: api.ReadMethods(), Path: path, Rule: authz.Anyone, Handler: site})
 	}
 	routes = append(routes, n.scimRoute())
+	listener := session.NewListener(deps)
 	return api.New(api.DefaultConfig(), api.Deps{
 		Clock: n.clock, CPU: n.cpu,
-		Backend: deps.Backend, Marks: deps.Marks, Follow: deps.Follow, Presence: n.present, Sharing: deps.Sharing, Registry: deps.Registry,
+		Backend: deps.Backend, Marks: deps.Marks, Follow: deps.Follow, Presence: n.present, Sharing: deps.Sharing, Shedder: deps.Shedder,
 		Sender: deps.Sender, Typing: deps.Typing, Incoming: n.incomingWebhooks(deps), Tracer: n.tracer, Changes: n.changes.stream,
-		Tails: deps.Tails, Verifier: n.verifier, Accounts: n.accounts, Origins: pages, Now: time.Now, Logger: n.log, Routes: routes,
+		Verifier: n.verifier, Accounts: n.accounts, Origins: pages, Now: time.Now, Logger: n.log, Routes: routes,
 		PushKey: n.pushKey, Admit: port.Admit, Places: port.Stats().Max, Writes: deps.Writes, BadTokens: limits.badTokens,
 		EmailNotices: n.sendsEmailNotices(),
 		Files:        n.filesAPI(), Meter: n.metrics.Requests("http"), SSO: n.sso, CutOff: func() bool { return n.health.Own().CutOff },
+		Tails: func(id chat.ConvID, moved func()) api.Tail { return deps.Tails(id, false, moved) },
+		Listen: func(ctx context.Context, wake func(), who auth.Principal, subscribe *wire.SubscribeRequest) api.Subscription {
+			return listener.Listen(ctx, wake, who, subscribe)
+		},
 	})
 }
 

@@ -4,14 +4,14 @@ import (
 	"context"
 
 	"github.com/chatnode/chatnode/service/linkpreview"
-	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/service/writes"
 )
 
 // Previews configures the fetching of web pages for link previews.
 type Previews = linkpreview.Config
 
 // startPreviews starts the link preview service. It returns nil if link previews are disabled.
-func (n *base) startPreviews(ctx context.Context) (session.Previews, error) {
+func (n *base) startPreviews(ctx context.Context) (writes.Previews, error) {
 	if !n.cfg.Previews.Enabled {
 		return nil, nil
 	}

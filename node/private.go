@@ -4,7 +4,7 @@ import (
 	"errors"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/service/writes"
 )
 
 // Private configures end-to-end encrypted conversations.
@@ -24,6 +24,6 @@ func (p Private) validate() error {
 	return errors.Join(errs...)
 }
 
-func (p Private) rules() *session.Privacy {
-	return &session.Privacy{Allowed: p.Allow == "yes" || p.Allow == "always", Only: p.Allow == "always", Member: chat.UserID(p.Member)}
+func (p Private) rules() *writes.Privacy {
+	return &writes.Privacy{Allowed: p.Allow == "yes" || p.Allow == "always", Only: p.Allow == "always", Member: chat.UserID(p.Member)}
 }

@@ -24,7 +24,7 @@ import (
 	"github.com/chatnode/chatnode/service/overload"
 	"github.com/chatnode/chatnode/service/presence"
 	"github.com/chatnode/chatnode/service/push"
-	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/service/writes"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/placement"
 	"github.com/chatnode/chatnode/shard/raftgroup"
@@ -142,7 +142,7 @@ func (n *base) connectPeers(cfg peer.Config, id peer.Identity, h pingHandler, lo
 	n.router, err = router.New(router.DefaultConfig(), router.Deps{
 		Clock: n.clock,
 		Self:  n.self, Local: local, Remote: n.pool, Answer: answer, Irrelevant: irrelevant, FetchMap: h.FetchMap, Metrics: n.metrics.Router(),
-		Equivalent: session.NewEquivalents().Of, Tracer: n.tracer, RoundTrip: n.pool.RoundTrip(), Greet: n.pool.Greet,
+		Equivalent: writes.NewEquivalents().Of, Tracer: n.tracer, RoundTrip: n.pool.RoundTrip(), Greet: n.pool.Greet,
 	})
 	if err == nil {
 		n.onStop("router", n.router.Close)

@@ -8,6 +8,7 @@ import (
 	"github.com/chatnode/chatnode/service/beforesend"
 	"github.com/chatnode/chatnode/service/incoming"
 	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/service/writes"
 )
 
 // BeforeSend configures the webhook that can reject or rewrite messages before they are stored.
@@ -33,7 +34,7 @@ func (n *base) openBeforeSend() error {
 }
 
 // startBeforeSend returns the before-send webhook, or nil if none is configured.
-func (n *base) startBeforeSend() session.BeforeSend {
+func (n *base) startBeforeSend() writes.BeforeSend {
 	n.beforeSend.RegisterMetrics(n.metrics.Registry)
 	n.onStop("before-send webhook", n.beforeSend.Close)
 	if n.cfg.BeforeSend.URL == "" {

@@ -9,7 +9,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/ratelimit"
-	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/internal/retryafter"
 )
 
 const (
@@ -79,10 +79,10 @@ func (s *Server) tooSoon(r *http.Request) error {
 	} else if connected == 0 {
 		return nil
 	}
-	return session.RetryAfter(chat.RateLimited, fmt.Sprintf("too many %s from this IP address; the rate limit is %v", what, rate), max(guessed, connected))
+	return retryafter.Error(chat.RateLimited, fmt.Sprintf("too many %s from this IP address; the rate limit is %v", what, rate), max(guessed, connected))
 }
 
 func (s *Server) errRoom() error {
 	const format = "this node is draining or has reached its limit of %d connections (or %d that have not yet sent a hello frame); try another node"
-	return session.RetryAfter(chat.Busy, fmt.Sprintf(format, s.cfg.ConnectionsMax, s.cfg.GreetingsMax), retryLeast+rand.N(retrySpan))
+	return retryafter.Error(chat.Busy, fmt.Sprintf(format, s.cfg.ConnectionsMax, s.cfg.GreetingsMax), retryLeast+rand.N(retrySpan))
 }

@@ -136,3 +136,12 @@ func (v *Void) Set(key, val []byte) error {
 
 // Delete implements [fsm.Writer].
 func (*Void) Delete([]byte) error { return nil }
+
+// View adds the log index to a reader of rows, which conversation lists and searches require.
+type View struct {
+	fsm.Reader
+	Applied uint64
+}
+
+// Index implements [reads.FeedView].
+func (v View) Index() uint64 { return v.Applied }

@@ -14,7 +14,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/user"
-	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/service/authz"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -37,7 +37,7 @@ type AppTokenAnswer struct {
 func (a *admin) appToken(r *http.Request) (any, error) {
 	p, now := callerOf(r), a.Clock.Now()
 	app := auth.Principal{User: p.User, Device: p.Device, Epoch: p.Epoch, Roles: auth.RoleApp, Restricted: p.Restricted, Scopes: p.Scopes}
-	if err := session.CheckCaller(a.Router.Level(), &app); err != nil {
+	if err := authz.CheckCaller(a.Router.Level(), &app); err != nil {
 		return nil, err
 	}
 	token, err := a.Signer().Mint(app, now, appTokenTTL)
@@ -65,7 +65,7 @@ const conversationsDefault = 100
 
 func (a *admin) conversations(r *http.Request) (any, error) {
 	const op = "list conversations"
-	if err := session.CheckCaller(a.Router.Level(), &auth.Principal{User: callerOf(r).User, Roles: auth.RoleApp}); err != nil {
+	if err := authz.CheckCaller(a.Router.Level(), &auth.Principal{User: callerOf(r).User, Roles: auth.RoleApp}); err != nil {
 		return nil, err
 	}
 	params, q := r.URL.Query(), reads.ConversationsQuery{Limit: conversationsDefault}

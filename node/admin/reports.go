@@ -16,7 +16,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
-	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/service/writes"
 	"github.com/chatnode/chatnode/shard/router"
 )
 
@@ -216,7 +216,7 @@ func (m moderation) stopSender(action chat.ReportAction) error {
 		}
 	}
 	if action == chat.ActionBan {
-		next, err := session.PlanSuccession(m.r.Context(), m.Router, m.Router.Level(), c.Conv, by, chat.Change{User: c.Sender})
+		next, err := writes.PlanSuccession(m.r.Context(), m.Router, m.Router.Level(), c.Conv, by, chat.Change{User: c.Sender})
 		if err != nil {
 			return err
 		}

@@ -21,7 +21,6 @@ import (
 	"github.com/chatnode/chatnode/service/changestream"
 	"github.com/chatnode/chatnode/service/email"
 	"github.com/chatnode/chatnode/service/files/gateway"
-	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/service/webhooks"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/placement"
@@ -203,7 +202,7 @@ func (a *admin) guard(rule authz.Rule, next endpoint) endpoint {
 			return err
 		}
 		if p.IsApp() || p.Restricted {
-			if err := session.CheckCaller(a.Router.Level(), &p); err != nil {
+			if err := authz.CheckCaller(a.Router.Level(), &p); err != nil {
 				return err
 			}
 		}

@@ -26,10 +26,11 @@ import (
 	"github.com/chatnode/chatnode/internal/endpoint"
 	"github.com/chatnode/chatnode/internal/network"
 	"github.com/chatnode/chatnode/internal/obs"
+	"github.com/chatnode/chatnode/internal/retryafter"
 	"github.com/chatnode/chatnode/internal/stall"
 	"github.com/chatnode/chatnode/internal/textfile"
 	"github.com/chatnode/chatnode/internal/webhooksig"
-	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/service/writes"
 )
 
 const (
@@ -39,7 +40,7 @@ const (
 	probeName        = "chatnode-probe"
 )
 
-// Webhook calls the configured endpoint. It implements [session.BeforeSend], and is safe for concurrent use.
+// Webhook calls the configured endpoint. It implements [writes.BeforeSend], and is safe for concurrent use.
 type Webhook struct {
 	cfg    Config
 	log    *slog.Logger
@@ -115,14 +116,14 @@ func (w *Webhook) Fingerprint() string {
 // Close closes the idle connections to the endpoint.
 func (w *Webhook) Close() { w.client.CloseIdleConnections() }
 
-// Check implements [session.BeforeSend].
-func (w *Webhook) Check(ctx context.Context, m *session.Candidate) (session.Verdict, error) {
+// Check implements [writes.BeforeSend].
+func (w *Webhook) Check(ctx context.Context, m *writes.Candidate) (writes.Verdict, error) {
 	if w.level() < fsm.LevelOf(fsm.TagReject) {
 		needsUpgrade := fsm.LevelOf(fsm.TagReject).RequiredBy("the before-send webhook")
 		return w.fail(m, errors.New(needsUpgrade), w.cfg.OnFailure, needsUpgrade)
 	}
 	if err := w.acquire(ctx); err != nil {
-		return session.Verdict{}, err
+		return writes.Verdict{}, err
 	}
 	began := time.Now()
 	v, err := w.ask(ctx, m)
@@ -135,7 +136,7 @@ func (w *Webhook) Check(ctx context.Context, m *session.Candidate) (session.Verd
 	}
 	<-w.slots
 	if ctx.Err() != nil { // not a failure of the endpoint, or a sender could skip the check by disconnecting
-		return session.Verdict{}, canceled(ctx)
+		return writes.Verdict{}, canceled(ctx)
 	}
 	w.duration.Observe(took.Seconds())
 	switch {
@@ -152,10 +153,10 @@ func (w *Webhook) Check(ctx context.Context, m *session.Candidate) (session.Verd
 }
 
 // ask calls the endpoint once.
-func (w *Webhook) ask(ctx context.Context, m *session.Candidate) (session.Verdict, error) {
+func (w *Webhook) ask(ctx context.Context, m *writes.Candidate) (writes.Verdict, error) {
 	body, err := w.post(ctx, m)
 	if err != nil {
-		return session.Verdict{}, err
+		return writes.Verdict{}, err
 	}
 	return parseVerdict(body, m)
 }
@@ -163,9 +164,9 @@ func (w *Webhook) ask(ctx context.Context, m *session.Candidate) (session.Verdic
 // respondsToProbe reports whether the endpoint decides about a harmless message in the place of m, whose call has failed with the given
 // status. If so, there is no outage, and the sender may have chosen content that crashes the handler, is slow to check or exceeds a limit.
 // The probe keeps the conversation and the user, so that the endpoint needs the same databases for it.
-func (w *Webhook) respondsToProbe(ctx context.Context, m *session.Candidate, status int, timeout time.Duration) bool {
+func (w *Webhook) respondsToProbe(ctx context.Context, m *writes.Candidate, status int, timeout time.Duration) bool {
 	id := uuid.New() // so that no cached verdict applies to both requests
-	probe := session.Candidate{Type: "send", Conv: m.Conv, User: m.User, Device: probeName, ID: id.String(), Text: "Hello", Probe: true}
+	probe := writes.Candidate{Type: "send", Conv: m.Conv, User: m.User, Device: probeName, ID: id.String(), Text: "Hello", Probe: true}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	_, err := w.ask(ctx, &probe)
@@ -194,7 +195,7 @@ func (w *Webhook) acquire(ctx context.Context) error {
 		return canceled(ctx)
 	case <-timeout.C:
 		w.results.WithLabelValues("overloaded").Inc()
-		return session.RetryAfter(chat.Busy,
+		return retryafter.Error(chat.Busy,
 			fmt.Sprintf("this node has reached its limit of %d concurrent checks (before_send.max_calls); try again shortly", w.cfg.MaxCalls), retryAfter)
 	}
 }
@@ -206,22 +207,22 @@ func canceled(ctx context.Context) error {
 }
 
 // fail logs the cause of a failed check, which the sender must not see, and takes an action: Retry, Allow or reject.
-func (w *Webhook) fail(m *session.Candidate, cause error, action, message string) (session.Verdict, error) {
+func (w *Webhook) fail(m *writes.Candidate, cause error, action, message string) (writes.Verdict, error) {
 	w.results.WithLabelValues("failed").Inc()
 	if omitted, ok := w.warnings.Now(time.Now()); ok {
 		w.log.Warn("the before-send webhook failed", "err", cause, "conv", m.Conv, "user", m.User, "id", m.ID, "action", action, "omitted", omitted)
 	}
 	switch action {
 	case Allow:
-		return session.Verdict{}, nil
+		return writes.Verdict{}, nil
 	case reject:
-		return session.Verdict{Rejected: true, BuiltIn: true}, nil
+		return writes.Verdict{Rejected: true, BuiltIn: true}, nil
 	}
-	return session.Verdict{}, session.RetryAfter(chat.Busy, message, retryAfter)
+	return writes.Verdict{}, retryafter.Error(chat.Busy, message, retryAfter)
 }
 
 // post sends one request and returns the body of a successful response.
-func (w *Webhook) post(ctx context.Context, m *session.Candidate) ([]byte, error) {
+func (w *Webhook) post(ctx context.Context, m *writes.Candidate) ([]byte, error) {
 	body, err := json.Marshal(m)
 	if err != nil {
 		return nil, err

@@ -16,7 +16,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/endpoint"
 	"github.com/chatnode/chatnode/internal/webhooksig"
-	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/service/writes"
 )
 
 func newWebhook(t *testing.T, onFailure string, level fsm.Level, handler http.HandlerFunc) *Webhook {
@@ -41,18 +41,18 @@ func respond(status int, body string) http.HandlerFunc {
 }
 
 func TestVerdicts(t *testing.T) {
-	plain, forward := session.Candidate{Text: "hi"}, session.Candidate{Text: "hi", Forward: new(chat.Origin)}
+	plain, forward := writes.Candidate{Text: "hi"}, writes.Candidate{Text: "hi", Forward: new(chat.Origin)}
 	for _, c := range []struct {
-		message  session.Candidate
+		message  writes.Candidate
 		response string
-		want     session.Verdict
+		want     writes.Verdict
 	}{
-		{plain, `{"allow":true,"text":null,"other":1}`, session.Verdict{}},
-		{plain, `{"allow":true,"text":"**"}`, session.Verdict{Rewritten: true, Text: "**"}},
-		{plain, `{"allow":false,"reason":"No\n\u001bway"}`, session.Verdict{Rejected: true, Reason: "No way"}},
-		{plain, `{"allow":false,"reason":"` + strings.Repeat("é", 300) + `"}`, session.Verdict{Rejected: true, Reason: strings.Repeat("é", 200)}},
-		{forward, `{"allow":true,"text":"hi"}`, session.Verdict{}},
-		{forward, `{"allow":true,"text":"**"}`, session.Verdict{Rejected: true, Reason: "This message cannot be forwarded.", BuiltIn: true}},
+		{plain, `{"allow":true,"text":null,"other":1}`, writes.Verdict{}},
+		{plain, `{"allow":true,"text":"**"}`, writes.Verdict{Rewritten: true, Text: "**"}},
+		{plain, `{"allow":false,"reason":"No\n\u001bway"}`, writes.Verdict{Rejected: true, Reason: "No way"}},
+		{plain, `{"allow":false,"reason":"` + strings.Repeat("é", 300) + `"}`, writes.Verdict{Rejected: true, Reason: strings.Repeat("é", 200)}},
+		{forward, `{"allow":true,"text":"hi"}`, writes.Verdict{}},
+		{forward, `{"allow":true,"text":"**"}`, writes.Verdict{Rejected: true, Reason: "This message cannot be forwarded.", BuiltIn: true}},
 	} {
 		if got, err := newWebhook(t, Retry, fsm.Level4, respond(200, c.response)).Check(t.Context(), &c.message); got != c.want || err != nil {
 			t.Errorf("%s: got %+v, %v, want %+v", c.response, got, err, c.want)
@@ -74,8 +74,8 @@ func TestFailures(t *testing.T) {
 		"old cluster":    {respond(200, allow), fsm.Level3},
 	} {
 		for onFailure, want := range map[string]chat.Code{Retry: chat.Busy, Allow: chat.OK} {
-			got, err := newWebhook(t, onFailure, c.level, c.endpoint).Check(t.Context(), &session.Candidate{Text: "hi"})
-			if got != (session.Verdict{}) || chat.CodeOf(err) != want {
+			got, err := newWebhook(t, onFailure, c.level, c.endpoint).Check(t.Context(), &writes.Candidate{Text: "hi"})
+			if got != (writes.Verdict{}) || chat.CodeOf(err) != want {
 				t.Errorf("%s with on_failure %s: got %+v, %v, want the code %q", name, onFailure, got, err, want)
 			}
 		}
@@ -85,18 +85,18 @@ func TestFailures(t *testing.T) {
 func TestSenderCannotForceAllow(t *testing.T) {
 	ctx, disconnect := context.WithCancel(t.Context())
 	w := newWebhook(t, Allow, fsm.Level4, func(http.ResponseWriter, *http.Request) { disconnect() })
-	if _, err := w.Check(ctx, new(session.Candidate)); chat.CodeOf(err) != chat.Canceled {
+	if _, err := w.Check(ctx, new(writes.Candidate)); chat.CodeOf(err) != chat.Canceled {
 		t.Errorf("after a disconnect: %v, want canceled", err)
 	}
 	w.cfg.Timeout = time.Millisecond
 	w.slots <- struct{}{}
-	if _, err := w.Check(t.Context(), new(session.Candidate)); chat.CodeOf(err) != chat.Busy {
+	if _, err := w.Check(t.Context(), new(writes.Candidate)); chat.CodeOf(err) != chat.Busy {
 		t.Errorf("at the limit of calls: %v, want busy", err)
 	}
 }
 
 func TestUnusableVerdictsReject(t *testing.T) {
-	for response, m := range map[string]session.Candidate{
+	for response, m := range map[string]writes.Candidate{
 		`{"allow":true,"text":""}`:          {Text: "hi"},
 		`{"allow":true,"text":["x"]}`:       {Text: "hi"},
 		`{"allow":false,"reason":{"id":1}}`: {Text: "hi"},
@@ -121,7 +121,7 @@ func TestContentCannotForceAllow(t *testing.T) {
 			t.Run(fmt.Sprint(status, always), func(t *testing.T) {
 				t.Parallel()
 				w := newWebhook(t, Allow, fsm.Level4, func(w http.ResponseWriter, r *http.Request) {
-					var m session.Candidate
+					var m writes.Candidate
 					body, _ := io.ReadAll(r.Body)
 					_ = json.Unmarshal(body, &m)
 					switch fails := always || len(body) > 1000 || (status == 403 || status == 429) && m.User == "eve"; {
@@ -138,7 +138,7 @@ func TestContentCannotForceAllow(t *testing.T) {
 				if status == hangs {
 					w.cfg.Timeout = time.Second
 				}
-				got, err := w.Check(t.Context(), &session.Candidate{User: "eve", Text: strings.Repeat("x", 1000)})
+				got, err := w.Check(t.Context(), &writes.Candidate{User: "eve", Text: strings.Repeat("x", 1000)})
 				rejected := endpoint.Classify(status) == endpoint.Rejection
 				if got.Rejected != rejected || (chat.CodeOf(err) == chat.Busy) != (!rejected && !always) {
 					t.Errorf("got %+v, %v", got, err)

@@ -22,9 +22,11 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/internal/ratelimit"
+	"github.com/chatnode/chatnode/internal/retryafter"
 	"github.com/chatnode/chatnode/internal/slackmsg"
-	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/service/queries"
 	"github.com/chatnode/chatnode/service/usergroup"
+	"github.com/chatnode/chatnode/service/writes"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -46,8 +48,8 @@ type Creators interface {
 
 // Deps contains the dependencies of a [Service].
 type Deps struct {
-	Backend    session.Backend
-	BeforeSend session.BeforeSend         // nil if there is no before-send webhook
+	Backend    writes.Backend
+	BeforeSend writes.BeforeSend          // nil if there is no before-send webhook
 	Live       func(auth.Principal) error // returns an error if a user has been disabled or deleted
 	Creators   Creators                   // may be nil
 	UserGroups *usergroup.Expander        // may be nil
@@ -69,7 +71,7 @@ func New(deps Deps) *Service {
 
 // cluster returns the cluster ID, or an error if the cluster does not support incoming webhooks.
 func (s *Service) cluster() (string, error) {
-	id := session.ClusterOf(s.deps.Backend)
+	id := router.ClusterOf(s.deps.Backend)
 	switch err := s.deps.Backend.Level().Require(fsm.LevelOf(fsm.TagPostWebhook), op, "using incoming webhooks"); {
 	case id == "":
 		return "", chat.E(op, chat.Unavailable, "this node has not loaded the cluster metadata yet; try again shortly", nil)
@@ -96,7 +98,7 @@ func (s *Service) Create(ctx context.Context, who *auth.Principal, id chat.ConvI
 	if s.deps.Backend.Level() >= fsm.Level6 {
 		cmd.Session = who.Epoch
 	}
-	if err := errorOf(propose(ctx, session.BackendFor(s.deps.Backend, who), id, cmd)); err != nil {
+	if err := errorOf(propose(ctx, writes.BackendFor(s.deps.Backend, who), id, cmd)); err != nil {
 		return chat.IncomingWebhook{}, err
 	}
 	row, err := read(ctx, s.deps.Backend, reads.WebhookQuery{Conv: id, Hash: cmd.Hash})
@@ -114,7 +116,7 @@ func (s *Service) List(ctx context.Context, who *auth.Principal, id chat.ConvID)
 	if err != nil {
 		return nil, err
 	}
-	stored, err := read(ctx, s.deps.Backend, reads.WebhooksQuery{Conv: id, User: session.ReaderOf(who)})
+	stored, err := read(ctx, s.deps.Backend, reads.WebhooksQuery{Conv: id, User: queries.ReaderOf(who)})
 	list := make([]chat.IncomingWebhook, len(stored))
 	for i := range stored {
 		list[i] = s.describe(&stored[i], cluster)
@@ -145,7 +147,7 @@ func (s *Service) Revoke(ctx context.Context, who *auth.Principal, id chat.ConvI
 	if _, err := s.cluster(); err != nil {
 		return err
 	}
-	return errorOf(propose(ctx, session.BackendFor(s.deps.Backend, who), id, conv.RevokeWebhook{Conv: id, Actor: who.User, ID: webhook}))
+	return errorOf(propose(ctx, writes.BackendFor(s.deps.Backend, who), id, conv.RevokeWebhook{Conv: id, Actor: who.User, ID: webhook}))
 }
 
 // TakeOver makes the caller responsible for a webhook in its creator's place, so that it works for as long as the caller has access.
@@ -243,9 +245,9 @@ func (s *Service) Post(ctx context.Context, r Request) error {
 		}
 		return errorOf(res, err)
 	}
-	var verdict session.Verdict
+	var verdict writes.Verdict
 	if s.deps.BeforeSend != nil { // otherwise any user could bypass it by creating a webhook
-		verdict, err = s.deps.BeforeSend.Check(ctx, &session.Candidate{
+		verdict, err = s.deps.BeforeSend.Check(ctx, &writes.Candidate{
 			Type: "send", Conv: r.Conv, User: webhook.Sender(), Device: chat.WebhookDevice, ID: cmd.ClientID.String(),
 			Text: cmd.Text, ContentType: cmd.ContentType, Mentions: cmd.Mentions, Everyone: cmd.Everyone, Username: cmd.Username,
 		})
@@ -297,7 +299,7 @@ func (s *Service) authenticate(ctx context.Context, id chat.ConvID, secret strin
 		return w, ErrRevoked
 	}
 	if delay := s.rate.Take(string(w.Hash[:])); delay > 0 {
-		return w, session.RetryAfter(chat.RateLimited, "too many messages from this webhook; the rate limit is "+s.rate.String(), delay)
+		return w, retryafter.Error(chat.RateLimited, "too many messages from this webhook; the rate limit is "+s.rate.String(), delay)
 	}
 	return w, nil
 }
@@ -332,7 +334,7 @@ func clientID(key string) chat.ClientID {
 	return chat.ClientID(uuid.NewHash(sha256.New(), uuid.Nil, []byte(key), 8))
 }
 
-func propose(ctx context.Context, b session.Backend, id chat.ConvID, cmd fsm.Command) (fsm.Result, error) {
+func propose(ctx context.Context, b writes.Backend, id chat.ConvID, cmd fsm.Command) (fsm.Result, error) {
 	res, err := router.Await(ctx, func(done func(fsm.Result, error)) { b.Propose(id, fsm.Encode(nil, cmd), time.Now().Add(wait), done) })
 	if err != nil && ctx.Err() != nil {
 		err = chat.E(op, chat.Canceled, "the client canceled the request, which may still take effect", err)
@@ -348,7 +350,7 @@ func errorOf(res fsm.Result, err error) error {
 	return res.Err(op)
 }
 
-func read[T any](ctx context.Context, b session.Backend, q router.Query[T]) (T, error) {
+func read[T any](ctx context.Context, b writes.Backend, q router.Query[T]) (T, error) {
 	ctx, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
 	v, err := router.Ask(ctx, b, q)

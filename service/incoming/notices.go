@@ -10,8 +10,8 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/service/guest"
-	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/service/usergroup"
+	"github.com/chatnode/chatnode/shard/router"
 )
 
 const (
@@ -27,7 +27,7 @@ func (s *Service) reportRejected(ctx context.Context, id chat.ConvID, w *rows.We
 	if s.notices.Take(string(w.Hash[:])) > 0 {
 		return
 	}
-	key := clientID(session.ClusterOf(b) + b.Clock().Now().UTC().Format(time.DateOnly) + notice)
+	key := clientID(router.ClusterOf(b) + b.Clock().Now().UTC().Format(time.DateOnly) + notice)
 	cmd := conv.PostWebhook{Conv: id, Hash: w.Hash, ClientID: key, Text: notice, Mentions: guest.FindResponders(ctx, b, id)}
 	_, _ = propose(ctx, b, id, cmd) // a later request tries again
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/internal/sabotage"
 	"github.com/chatnode/chatnode/service/presence"
-	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/service/writes"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/leaderjob"
 	"github.com/chatnode/chatnode/shard/router"
@@ -247,7 +247,7 @@ func (j *Job) send(ctx context.Context, u chat.UserID, item *user.ScheduledItem,
 		return fsm.Result{}, err
 	}
 	res, err := router.Await(ctx, func(done func(fsm.Result, error)) {
-		m := session.NewOutgoing(req, &who, chat.ScheduledDevice, nil, done)
+		m := writes.NewOutgoing(req, &who, chat.ScheduledDevice, nil, done)
 		if err := j.Sender.Prepare(ctx, m); err != nil {
 			done(fsm.Result{}, err)
 			return

@@ -19,7 +19,7 @@ import (
 	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/rtt"
 	"github.com/chatnode/chatnode/service/scheduler"
-	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/service/writes"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/leaderjob"
 	"github.com/chatnode/chatnode/shard/store"
@@ -29,7 +29,7 @@ var errLost = chat.E("test", chat.Unavailable, "no response", nil)
 
 // cluster is one Raft group with a running job, in virtual time. Ann is a member of the conversations "tea" and "soup".
 type cluster struct {
-	session.Backend // only the methods below are called
+	writes.Backend // only the methods below are called
 	scheduler.Service
 	t *testing.T
 
@@ -50,7 +50,7 @@ func run(t *testing.T, test func(*cluster)) {
 	synctest.Test(t, func(t *testing.T) {
 		c := &cluster{t: t, rows: fsmtest.NewStore()}
 		c.log = fsmtest.Log{Machine: fsm.New(1, conv.New(), user.New()), Store: c.rows}
-		c.Service = scheduler.Service{Backend: c, Sender: session.NewSender(session.SenderDeps{Backend: c})}
+		c.Service = scheduler.Service{Backend: c, Sender: writes.NewSender(writes.SenderDeps{Backend: c})}
 		c.do(fsm.RaiseLevel{To: fsm.Level7}, fsmtest.Group("tea", "ann", fsmtest.IDv4(1)), fsmtest.Group("soup", "ann", fsmtest.IDv4(2)))
 		job := &scheduler.Job{Service: c.Service, Notify: c.notify, Host: leaderjob.Host{
 			Level: c.Level, Led: func() []shard.GroupID { return []shard.GroupID{1} }, View: c.view, Logger: slog.New(slog.DiscardHandler),

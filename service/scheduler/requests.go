@@ -23,7 +23,7 @@ import (
 	"github.com/chatnode/chatnode/service/authz"
 	"github.com/chatnode/chatnode/service/guest"
 	"github.com/chatnode/chatnode/service/presence"
-	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/service/writes"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -36,8 +36,8 @@ const (
 
 // Service serves the requests of users. Every node and front-end has one.
 type Service struct {
-	Backend  session.Backend
-	Sender   *session.Sender
+	Backend  writes.Backend
+	Sender   *writes.Sender
 	Presence *presence.Tracker // notifies the user's devices of changes; may be nil
 }
 

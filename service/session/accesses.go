@@ -10,6 +10,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/service/queries"
 	"github.com/chatnode/chatnode/shard/router"
 )
 
@@ -144,10 +145,10 @@ func (s *Session) followsOn(b *subscription, from chat.Seq) bool {
 // the entry at which the access ended, or a user for whom the tail has requested it (`separately`).
 func (s *Session) readAccess(ctx context.Context, b *subscription, separately bool) (reads.Page, error) {
 	if !separately && s.followsOn(b, 0) {
-		page, err := s.deps.Accesses.page(ctx, b.conv, ReaderOf(&s.who), 0)
+		page, err := s.deps.Accesses.page(ctx, b.conv, queries.ReaderOf(&s.who), 0)
 		if since, _ := openInterval(page.Visible); err != nil || since == b.visibleFrom {
 			return page, err
 		}
 	}
-	return router.Ask(ctx, s.deps.Backend, reads.Query{Conv: b.conv, User: ReaderOf(&s.who), Mode: reads.Latest, Limit: 1})
+	return router.Ask(ctx, s.deps.Backend, reads.Query{Conv: b.conv, User: queries.ReaderOf(&s.who), Mode: reads.Latest, Limit: 1})
 }

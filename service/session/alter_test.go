@@ -21,18 +21,18 @@ func TestClosedChannelEndsSubscriptions(t *testing.T) {
 		c.Must(t, conv.Alter{Conv: "news", Actor: "ann", Device: "d", ClientID: sessiontest.ID(id), Fields: chat.AlterOpen, Settings: chat.Settings{Open: open}})
 	}
 	open(2, true)
-	ann := sessiontest.Login(t, config(), c.Deps(), "ann", "d")
-	eve := sessiontest.Login(t, config(), c.Deps(), "eve", "d")
+	ann := sessiontest.Login(t, sessiontest.Config(), c.Deps(), "ann", "d")
+	eve := sessiontest.Login(t, sessiontest.Config(), c.Deps(), "eve", "d")
 	for _, d := range []*sessiontest.Device{ann, eve} {
 		d.Send(`{"type":"subscribe","ref":1,"conv":"news","from":1}`)
 		if a := d.Answer(1); a.Type != wire.Subscribed {
 			t.Fatalf("subscribe got %+v", a)
 		}
 	}
-	ann.Send(sendFrame(2, 3, "news", "for all"))
+	ann.Send(sessiontest.SendFrame(2, 3, "news", "for all"))
 	eve.Await("the message", func(got []wire.Reply) bool { return len(sessiontest.Seqs(got, "news")) == 3 })
 	open(4, false)
-	ann.Send(sendFrame(3, 5, "news", "for members"))
+	ann.Send(sessiontest.SendFrame(3, 5, "news", "for members"))
 	ann.Await("all entries", func(got []wire.Reply) bool { return len(sessiontest.Seqs(got, "news")) == 5 })
 	end := eve.Find("the end", func(r *wire.Reply) bool { return r.Type == wire.Unsubscribed })
 	if seqs := fmt.Sprint(sessiontest.Seqs(eve.Got(), "news")); end.Code != chat.NotFound || seqs != "[1 2 3]" {

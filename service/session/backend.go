@@ -2,39 +2,20 @@ package session
 
 import (
 	"context"
-	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
-	"github.com/chatnode/chatnode/internal/clustertime"
-	"github.com/chatnode/chatnode/internal/rtt"
-	"github.com/chatnode/chatnode/shard"
-	"github.com/chatnode/chatnode/shard/router"
+	"github.com/chatnode/chatnode/service/convlist"
+	"github.com/chatnode/chatnode/service/queries"
+	"github.com/chatnode/chatnode/service/writes"
 )
 
 // Backend gives a session access to the replicated log. A node's router implements it. All methods are safe for concurrent use.
 type Backend interface {
-	// Propose sends an encoded command to the leader of the conversation's Raft group, and retries the same bytes across leader changes
-	// until the deadline. It never blocks, and takes ownership of cmd. It calls the callback `done` exactly once, possibly before
-	// returning. The callback must not block.
-	Propose(key chat.ConvID, cmd []byte, deadline time.Time, done func(fsm.Result, error))
-
-	// Read routes an encoded query to a replica that can serve it; see [router.Ask].
-	router.Reader
-	// ReadEach queries several Raft groups concurrently; see [router.Router.ReadEach].
-	ReadEach(ctx context.Context, parts []router.GroupRead, wait time.Duration) error
-	// Map returns the placement map, or nil if this node has not loaded it yet.
-	Map() *shard.Map
-	// Handovers returns the slot moves between the maps of two epochs; see [router.Router.Handovers].
-	Handovers(from, to uint64) (all []router.Handover, complete bool)
-	// Level returns the cluster's feature level. Requests that need a higher level are rejected.
-	Level() fsm.Level
-	// RoundTrip returns the round-trip time to the nodes.
-	RoundTrip() *rtt.Estimate
-	// Clock returns the cluster time of this node or front-end.
-	Clock() *clustertime.Clock
+	writes.Backend
+	queries.Backend
+	convlist.Backend
 }
 
 // Tail is an in-memory buffer of a conversation's latest entries, shared by all of its subscribers on a node. Its methods never
@@ -76,18 +57,3 @@ type Tail interface {
 // Tails opens a conversation's in-memory buffer of recent entries ([Tail]). Set `live` to get a tail that may skip entries. The callback
 // `moved` is called whenever the conversation's latest sequence number increases. It must not block or call the tail.
 type Tails func(id chat.ConvID, live bool, moved func()) Tail
-
-var errNoMap = chat.E("route", chat.Unavailable, "this node has not loaded the cluster metadata yet; try again shortly", nil)
-
-// RetryAfter returns an error that tells the client to retry after the duration `wait`.
-func RetryAfter(code chat.Code, msg string, wait time.Duration) error {
-	return &chat.Error{Code: code, Msg: msg, RetryAfter: wait}
-}
-
-// ClusterOf returns the cluster ID, or "" if the node does not know it yet.
-func ClusterOf(b Backend) string {
-	if m := b.Map(); m != nil {
-		return m.Cluster
-	}
-	return ""
-}

@@ -11,8 +11,8 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/ratelimit"
-	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
+	"github.com/chatnode/chatnode/service/writes"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -48,11 +48,11 @@ func TestRefusedSendsBreakTheChain(t *testing.T) {
 			t.Run(fmt.Sprintf("%s/one frame %v", tt.name, one), func(t *testing.T) {
 				c := sessiontest.New(t)
 				c.Room(t, "r", "bob")
-				d := sessiontest.Login(t, config(), c.Deps(), "bob", "d")
-				d.Send(sendFrame(9, 9, "r", "there"))
+				d := sessiontest.Login(t, sessiontest.Config(), c.Deps(), "bob", "d")
+				d.Send(sessiontest.SendFrame(9, 9, "r", "there"))
 				d.Answer(9)
 				c.Hold()
-				all := []string{sendFrame(1, 1, "r", "a"), tt.frame, sendFrame(3, 3, "r", "c")}
+				all := []string{sessiontest.SendFrame(1, 1, "r", "a"), tt.frame, sessiontest.SendFrame(3, 3, "r", "c")}
 				if one {
 					all = []string{"[" + strings.Join(all, ",") + "]"}
 				}
@@ -67,7 +67,7 @@ func TestRefusedSendsBreakTheChain(t *testing.T) {
 				if tt.lands != (behind.Type == wire.Ack) || !tt.lands && behind.Code != chat.PredecessorAbsent {
 					t.Errorf("the one behind got %+v, lands should be %v", behind, tt.lands)
 				}
-				d.Send(sendFrame(4, 4, "r", "anew"))
+				d.Send(sessiontest.SendFrame(4, 4, "r", "anew"))
 				if r := d.Answer(4); r.Type != wire.Ack {
 					t.Errorf("with every answer there, a send got %+v, want an ack", r)
 				}
@@ -81,13 +81,13 @@ func TestTheFirstOfAChainIsRefused(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := sessiontest.New(t)
 		c.Room(t, "r", "bob")
-		d := sessiontest.Login(t, config(), c.Deps(), "bob", "d")
-		d.Send(fmt.Sprintf(`[{"type":"send","ref":1,"conv":"r","id":%q,"text":7},%s]`, sessiontest.ID(1), sendFrame(2, 2, "r", "b")))
+		d := sessiontest.Login(t, sessiontest.Config(), c.Deps(), "bob", "d")
+		d.Send(fmt.Sprintf(`[{"type":"send","ref":1,"conv":"r","id":%q,"text":7},%s]`, sessiontest.ID(1), sessiontest.SendFrame(2, 2, "r", "b")))
 		if r := d.Answer(2); r.Code != chat.PredecessorAbsent {
 			t.Errorf("the one behind got %+v, want predecessor_missing", r)
 		}
 		synctest.Wait() // until the errors are taken
-		d.Send("[" + sendFrame(3, 1, "r", "a") + "," + sendFrame(4, 2, "r", "b") + "]")
+		d.Send("[" + sessiontest.SendFrame(3, 1, "r", "a") + "," + sessiontest.SendFrame(4, 2, "r", "b") + "]")
 		if a, b := d.Answer(3), d.Answer(4); a.Ack.Seq != 2 || b.Ack.Seq != 3 {
 			t.Errorf("sent again: %+v and %+v, want acks of 2 and 3", a, b)
 		}
@@ -100,16 +100,16 @@ func TestTheFirstOfAChainIsRefused(t *testing.T) {
 func TestBusyBreaksTheChain(t *testing.T) {
 	c := sessiontest.New(t)
 	c.Room(t, "r", "bob")
-	cfg := config()
+	cfg := sessiontest.Config()
 	cfg.UnackedMax = 2
 	d := sessiontest.Login(t, cfg, c.Deps(), "bob", "d")
 	c.Hold()
-	d.Send("[" + sendFrame(1, 1, "r", "a") + "," + sendFrame(2, 2, "r", "b") + "," + sendFrame(3, 3, "r", "c") + "]")
+	d.Send("[" + sessiontest.SendFrame(1, 1, "r", "a") + "," + sessiontest.SendFrame(2, 2, "r", "b") + "," + sessiontest.SendFrame(3, 3, "r", "c") + "]")
 	if r := d.Answer(3); r.Code != chat.Busy {
 		t.Fatalf("one too many got %+v, want busy", r)
 	}
 	cfg.UnackedMax = 4
-	d.Send("[" + sendFrame(4, 4, "r", "d") + "," + sendFrame(5, 4, "r", "d") + "]")
+	d.Send("[" + sessiontest.SendFrame(4, 4, "r", "d") + "," + sessiontest.SendFrame(5, 4, "r", "d") + "]")
 	c.Release()
 	if r := d.Answer(4); r.Code != chat.PredecessorAbsent {
 		t.Errorf("the one behind got %+v, want predecessor_missing", r)
@@ -125,7 +125,7 @@ func TestChainOfAFrameThatWaits(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := sessiontest.New(t)
 		c.Room(t, "r", "bob")
-		cfg := config()
+		cfg := sessiontest.Config()
 		cfg.QueueBytesMax = 1
 		d := sessiontest.Login(t, cfg, c.Deps(), "bob", "d")
 		synctest.Wait() // until the welcome is taken
@@ -134,7 +134,7 @@ func TestChainOfAFrameThatWaits(t *testing.T) {
 		received := make(chan struct{})
 		go func() {
 			defer close(received)
-			d.Send(sendFrame(2, 2, "r", "b"))
+			d.Send(sessiontest.SendFrame(2, 2, "r", "b"))
 		}()
 		synctest.Wait()
 		d.Stall(false)
@@ -153,21 +153,21 @@ func TestSendDoesNotOvertakeUnconfirmedError(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				c := sessiontest.New(t)
 				c.Room(t, "r", "bob")
-				cfg, deps := config(), c.Deps()
+				cfg, deps := sessiontest.Config(), c.Deps()
 				d := sessiontest.Login(t, cfg, deps, "bob", "d")
 				d.SkipConfirmation.Store(true)
 				normalCfg, normalDeps := *cfg, *deps
-				webhook := func(v session.Verdict, err error) {
-					check := checkFunc(func(context.Context, *session.Candidate) (session.Verdict, error) { return v, err })
-					deps.Sender = session.NewSender(session.SenderDeps{Backend: c, BeforeSend: check})
+				webhook := func(v writes.Verdict, err error) {
+					check := sessiontest.CheckFunc(func(context.Context, *writes.Candidate) (writes.Verdict, error) { return v, err })
+					deps.Sender = writes.NewSender(writes.SenderDeps{Backend: c, BeforeSend: check})
 				}
 				switch name {
 				case "busy":
-					astray(c, chat.E("propose", chat.Busy, "", nil), "one")
+					c.Astray(chat.E("propose", chat.Busy, "", nil), "one")
 				case "disk full":
-					astray(c, chat.E("propose", chat.DiskFull, "", nil), "one")
+					c.Astray(chat.E("propose", chat.DiskFull, "", nil), "one")
 				case "unavailable":
-					astray(c, &chat.Error{Code: chat.Unavailable, NoEffect: true}, "one")
+					c.Astray(&chat.Error{Code: chat.Unavailable, NoEffect: true}, "one")
 				case "user rate":
 					deps.Writes = ratelimit.New(1, time.Hour, 1)
 					deps.Writes.Take("bob")
@@ -176,24 +176,24 @@ func TestSendDoesNotOvertakeUnconfirmedError(t *testing.T) {
 				case "in flight":
 					cfg.SendsMax = 0
 				case "webhook down":
-					webhook(session.Verdict{}, chat.E("check", chat.Unavailable, "", nil))
+					webhook(writes.Verdict{}, chat.E("check", chat.Unavailable, "", nil))
 				case "webhook rejects":
-					webhook(session.Verdict{Rejected: true}, nil)
+					webhook(writes.Verdict{Rejected: true}, nil)
 				}
-				d.Send(sendFrame(1, 1, "r", "one"))
+				d.Send(sessiontest.SendFrame(1, 1, "r", "one"))
 				synctest.Wait()
 				*cfg, *deps = normalCfg, normalDeps
 				c.Refuse(nil)
-				d.Send(sendFrame(2, 2, "r", "two"))
+				d.Send(sessiontest.SendFrame(2, 2, "r", "two"))
 				if one, two := d.Answer(1), d.Answer(2); one.Type != wire.Error || two.Code != chat.PredecessorAbsent {
 					t.Errorf("got %+v and %+v, want an error and predecessor_missing", one, two)
 				}
 				if name == "webhook rejects" { // permanent, so it cannot be resent
 					return
 				}
-				d.Send("[" + sendFrame(3, 1, "r", "one") + "," + sendFrame(4, 2, "r", "two") + "]")
+				d.Send("[" + sessiontest.SendFrame(3, 1, "r", "one") + "," + sessiontest.SendFrame(4, 2, "r", "two") + "]")
 				d.Answer(4)
-				if got := texts(t, c); !slices.Equal(got, []string{"one", "two"}) {
+				if got := c.Texts(t, "r"); !slices.Equal(got, []string{"one", "two"}) {
 					t.Errorf("after the resend, the conversation has %q", got)
 				}
 			})
@@ -210,14 +210,14 @@ func TestClientThatNeverResendsIsNotBlocked(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				c := sessiontest.New(t)
 				c.Room(t, "r", "bob")
-				d := sessiontest.Login(t, config(), c.Deps(), "bob", "d")
+				d := sessiontest.Login(t, sessiontest.Config(), c.Deps(), "bob", "d")
 				d.SkipConfirmation.Store(true)
 				for i := uint64(1); i <= 15; i++ {
 					text := "x"
 					if i == 1 {
 						text = ""
 					}
-					d.Send(sendFrame(i, i, "r", text))
+					d.Send(sessiontest.SendFrame(i, i, "r", text))
 					if r := d.Answer(i); (r.Type == wire.Ack) != (i > 1+test.rejected) {
 						t.Errorf("message %d got %+v", i, r)
 					}

@@ -10,8 +10,10 @@ import (
 	"github.com/chatnode/chatnode/internal/cpubudget"
 	"github.com/chatnode/chatnode/internal/ratelimit"
 	"github.com/chatnode/chatnode/internal/trace"
+	"github.com/chatnode/chatnode/service/convlist"
 	"github.com/chatnode/chatnode/service/presence"
-	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/service/queries"
+	"github.com/chatnode/chatnode/service/writes"
 )
 
 // Config contains the limits and timeouts of a session. Start from [DefaultConfig].
@@ -48,12 +50,8 @@ func DefaultConfig() Config {
 
 // Deps contains the dependencies of a session.
 type Deps struct {
-	Marks *Marks // shared by all sessions of the node
-	// Follow watches a user's conversation list until the returned function `stop` is called. It calls the callback `moved` once
-	// immediately, and again whenever the list may have changed in a Raft group. If the callback receives [shard.Meta], the list may have
-	// changed in any group. The callback must not block.
-	// The argument `seq` is as for [fanout.Follows.OpenAfter].
-	Follow   func(user chat.UserID, seq uint64, moved func(shard.GroupID)) (stop func())
+	Marks    *writes.Marks // shared by all sessions of the node
+	Follow   convlist.Follow
 	Presence *presence.Tracker
 	// Typing sends a user's typing indicator to the other members, if the user may write in the conversation. It must not block.
 	Typing   func(conv chat.ConvID, user chat.UserID)
@@ -62,11 +60,12 @@ type Deps struct {
 	Tails    Tails
 	Verify   func(token string) (auth.Principal, error)
 	Registry *Registry         // shared by all sessions of the node
-	Sender   *Sender           // shared by all sessions of the node, and by the HTTP API
+	Sender   *writes.Sender    // shared by all sessions of the node, and by the HTTP API
 	Meter    Meter             // nil records no metrics
 	Tracer   *trace.Tracer     // nil if tracing is disabled
 	Accesses *Accesses         // shared by all sessions of the node
-	Sharing  *Sharing          // shared by all sessions of the node
+	Sharing  *queries.Sharing  // shared by all sessions of the node
+	Shedder  *queries.Shedder  // shared with the HTTP API; nil rejects no read
 	Writes   *ratelimit.Rate   // the rate limit for each user's writes; nil means unlimited
 	CPU      *cpubudget.Budget // nil means that the process is never overloaded
 	Node     string

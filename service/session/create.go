@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/service/writes"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -25,14 +26,8 @@ func (c *creations) wait(left int) {
 	}
 }
 
-// checkedConcurrently reports whether a request is a creation with enough members to be worth a goroutine.
-func checkedConcurrently(req wire.Request) bool {
-	create, ok := req.(*wire.CreateRequest)
-	return ok && len(create.Members) > accountsFew
-}
-
-// create is like [Changes.Propose], but does not wait for the checks of the members.
-func (s *Session) create(changes Changes, req wire.Request, now time.Time, done func(*wire.Reply, error)) {
+// create is like [writes.Changes.Propose], but does not wait for the checks of the members.
+func (s *Session) create(changes writes.Changes, req wire.Request, now time.Time, done func(*wire.Reply, error)) {
 	earlier := &s.writes.creations
 	earlier.wait(creationsMax - 1)
 	previous, proposed := (*earlier)[max(len(*earlier)-1, 0):], make(chan struct{})
@@ -49,8 +44,8 @@ func (s *Session) create(changes Changes, req wire.Request, now time.Time, done 
 	defer s.mu.Unlock()
 	s.wg.Go(func() {
 		defer close(proposed)
-		members := changes.checkMembers(req, user)
+		members := changes.CheckMembers(req, user)
 		previous.wait(0)
-		changes.propose(req, members, user, device, now, done)
+		changes.ProposeChecked(req, members, user, device, now, done)
 	})
 }

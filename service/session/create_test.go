@@ -48,7 +48,7 @@ func TestCreationsAreCheckedConcurrentlyAndProposedInOrder(t *testing.T) {
 	deps := c.Deps()
 	backend := &slowFirstCheck{Backend: deps.Backend, release: make(chan struct{})}
 	sessiontest.UseBackend(deps, backend)
-	d := sessiontest.Login(t, config(), deps, "ann", "phone")
+	d := sessiontest.Login(t, sessiontest.Config(), deps, "ann", "phone")
 	var members []string
 	for i := range 10 {
 		members = append(members, fmt.Sprintf(`{"user":"user%d","role":"writer"}`, i))
@@ -63,7 +63,7 @@ func TestCreationsAreCheckedConcurrentlyAndProposedInOrder(t *testing.T) {
 	create(2, "second")
 	wait.True(t, "the second check to overtake it", func() bool { return backend.reads.Load() == 3 })
 	close(backend.release)
-	d.Send(sendFrame(3, 3, "first", "hello"))
+	d.Send(sessiontest.SendFrame(3, 3, "first", "hello"))
 
 	for ref := uint64(1); ref <= 3; ref++ {
 		if reply := d.Answer(ref); reply.Code != chat.OK {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/sabotage"
+	"github.com/chatnode/chatnode/service/queries"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -50,7 +51,7 @@ func (s *Session) sharedFrame() *Frame {
 	if b.closed || b.receipts.wanted || b.cursor+1 < b.visibleFrom {
 		return nil
 	}
-	text, last, more := b.tail.Frame(b.cursor, b.memberAt, ReaderOf(&s.who), s.cfg.FrameBytes)
+	text, last, more := b.tail.Frame(b.cursor, b.memberAt, queries.ReaderOf(&s.who), s.cfg.FrameBytes)
 	if text == nil {
 		return nil
 	}
@@ -82,10 +83,10 @@ func (s *Session) fillFrame() {
 func (s *Session) appendNew(b *subscription) {
 	if b.cursor+1 >= b.visibleFrom && s.skip(b) {
 		start := s.out.begin()
-		head := b.tail.HeadFor(b.cursor, b.memberAt, ReaderOf(&s.who))
+		head := b.tail.HeadFor(b.cursor, b.memberAt, queries.ReaderOf(&s.who))
 		buf := wire.OpenEntries(start, b.conv, max(head, b.cursor))
 		bare := len(buf)
-		out, last, removed, ok := b.tail.Append(buf, b.cursor, b.memberAt, ReaderOf(&s.who), bare+s.cfg.FrameBytes)
+		out, last, removed, ok := b.tail.Append(buf, b.cursor, b.memberAt, queries.ReaderOf(&s.who), bare+s.cfg.FrameBytes)
 		if ok {
 			if last > max(head, b.cursor) { // more entries arrived after head was read
 				entries := slices.Clone(out[bare:])
@@ -117,7 +118,7 @@ func (s *Session) skip(b *subscription) bool {
 	if !b.live {
 		return true
 	}
-	to, ok := b.tail.Skip(b.cursor, b.memberAt, ReaderOf(&s.who))
+	to, ok := b.tail.Skip(b.cursor, b.memberAt, queries.ReaderOf(&s.who))
 	if ok {
 		s.skipTo(b, to)
 	}

@@ -2,7 +2,6 @@ package session_test
 
 import (
 	"fmt"
-	"slices"
 	"testing"
 
 	"github.com/chatnode/chatnode/chat"
@@ -10,21 +9,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
-	"github.com/chatnode/chatnode/wire"
 )
-
-// deliveredEntry waits until the device has received the entry seq, in a subscription or a history page.
-func deliveredEntry(d *sessiontest.Device, seq chat.Seq) (found chat.Entry) {
-	d.Find(fmt.Sprint("entry ", seq), func(r *wire.Reply) bool {
-		at := slices.IndexFunc(r.Entries, func(e chat.Entry) bool { return e.Seq == seq })
-		if at >= 0 {
-			found = r.Entries[at]
-		}
-		return at >= 0
-	})
-	found.Conv = "r"
-	return found
-}
 
 func TestEditDoesNotRevealHiddenMessage(t *testing.T) {
 	const subscribe = `{"type":"subscribe","ref":1,"conv":"r"`
@@ -56,7 +41,7 @@ func TestEditDoesNotRevealHiddenMessage(t *testing.T) {
 			deps, devices := c.Deps(), map[string][]*sessiontest.Device{}
 			for _, user := range []string{"ann", "rejoined", "new"} {
 				for i := range tt.subscribers {
-					d := sessiontest.Login(t, config(), deps, user, fmt.Sprint("d", i))
+					d := sessiontest.Login(t, sessiontest.Config(), deps, user, fmt.Sprint("d", i))
 					d.Send(tt.request)
 					d.Answer(1)
 					devices[user] = append(devices[user], d)
@@ -64,10 +49,10 @@ func TestEditDoesNotRevealHiddenMessage(t *testing.T) {
 			}
 			seq := c.Must(t, edit).Seq
 
-			leaf := chat.LeafHash(new(deliveredEntry(devices["ann"][0], seq)))
+			leaf := chat.LeafHash(new(devices["ann"][0].DeliveredEntry("r", seq)))
 			for user, want := range map[string]string{"ann": edit.Text, "rejoined": edit.Text, "new": ""} {
 				for _, d := range devices[user] {
-					if e := deliveredEntry(d, seq); e.Body.Text != want || chat.LeafHash(&e) != leaf {
+					if e := d.DeliveredEntry("r", seq); e.Body.Text != want || chat.LeafHash(&e) != leaf {
 						t.Errorf("%s received %+v, want the text %q and an unchanged leaf hash", user, e, want)
 					}
 				}
@@ -83,16 +68,16 @@ func TestOpenSubscriptionFollowsChannelVisibility(t *testing.T) {
 		c.Must(t, conv.Create{Conv: "r", Kind: chat.Channel, Creator: "ann", Device: "d", ClientID: sessiontest.ID(1)})
 		old := c.Say(t, "r", 2, "old").Seq
 		c.Members(t, "r", 3, chat.Writer, "new")
-		d := sessiontest.Login(t, config(), c.Deps(), "new", "d")
+		d := sessiontest.Login(t, sessiontest.Config(), c.Deps(), "new", "d")
 		d.Send(fmt.Sprintf(`{"type":"subscribe","ref":1,"conv":"r","live":%v}`, live))
 		d.Answer(1)
 		for i, public := range []bool{false, true, false} {
 			id := uint64(10 + 2*i)
 			alter := conv.Alter{Conv: "r", Actor: "ann", Device: "d", ClientID: sessiontest.ID(id), Fields: chat.AlterOpen}
 			alter.Open = public
-			deliveredEntry(d, c.Must(t, alter).Seq)
+			d.DeliveredEntry("r", c.Must(t, alter).Seq)
 			edit := c.Must(t, conv.Act{Conv: "r", Sender: "ann", Device: "d", ClientID: sessiontest.ID(id + 1), Type: chat.Edit, Target: old, Text: "edited"})
-			if e := deliveredEntry(d, edit.Seq); e.Erased() == public {
+			if e := d.DeliveredEntry("r", edit.Seq); e.Erased() == public {
 				t.Errorf("live %v, public %v: received %+v", live, public, e)
 			}
 		}

@@ -6,6 +6,8 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/retryafter"
+	"github.com/chatnode/chatnode/service/writes"
 )
 
 // Some sends, such as forwards, must fetch data before they can be proposed. Such a send must not block the connection's other requests,
@@ -15,6 +17,9 @@ import (
 // heldBytesMax limits the memory of the frames whose sends are waiting to be proposed to Raft. The router's own memory limit covers only
 // commands that have already been proposed.
 const heldBytesMax = 8 << 20
+
+// earlyChecksMax limits the calls that one session starts ahead of time, so that it cannot occupy all of the node's calls.
+const earlyChecksMax = 64
 
 // holds tracks the resources used by a session's sends that are waiting to be proposed to Raft.
 type holds struct {
@@ -45,6 +50,26 @@ func (s *Session) hold(p *pending) {
 	}
 }
 
+// startCheck calls the before-send webhook as soon as a message is queued, so that the calls for one sender's messages overlap. The caller
+// holds s.mu.
+func (s *Session) startCheck(m *writes.Outgoing) {
+	if s.writes.holds.earlyChecks >= earlyChecksMax {
+		return
+	}
+	call := s.deps.Sender.EarlyVerdict(m)
+	if call == nil {
+		return
+	}
+	s.writes.holds.earlyChecks++
+	ctx := s.reading().ctx
+	s.wg.Go(func() {
+		call.Run(ctx)
+		s.mu.Lock()
+		s.writes.holds.earlyChecks--
+		s.mu.Unlock()
+	})
+}
+
 // canHold reports whether [Session.hold] has room for a send. It is for sends that could block the connection instead.
 func (s *Session) canHold(line *pipeline) bool {
 	s.mu.Lock()
@@ -58,9 +83,9 @@ func (s *Session) mayHold(line *pipeline) error {
 	case s.state >= ending: // Close may already be waiting for the goroutines
 		return chat.E("send", chat.Canceled, "the message was not sent because the connection is closing", nil)
 	case len(line.held) == 0 && all.pipelines >= s.cfg.RequestsMax:
-		return busy(s.cfg.RequestsMax, "conversations with messages that wait for a forward, an attachment or the before-send webhook")
+		return retryafter.Busy(s.cfg.RequestsMax, "conversations with messages that wait for a forward, an attachment or the before-send webhook")
 	case all.bytes+all.frameBytes > heldBytesMax:
-		return busy(heldBytesMax>>20, "MiB of messages that wait for a forward, an attachment or the before-send webhook")
+		return retryafter.Busy(heldBytesMax>>20, "MiB of messages that wait for a forward, an attachment or the before-send webhook")
 	}
 	return nil
 }

@@ -48,7 +48,7 @@ func TestLiveLeavesOutWhatIsOld(t *testing.T) {
 	for i := range uint64(20) {
 		c.Say(t, "r", i, "before")
 	}
-	d := sessiontest.Login(t, config(), c.Deps(), "bob", "d")
+	d := sessiontest.Login(t, sessiontest.Config(), c.Deps(), "bob", "d")
 	d.Send(`{"type":"subscribe","ref":1,"conv":"r","from":3,"live":true}`)
 	if r := d.Answer(1); r.Type != wire.Subscribed || r.From != 3 || r.Head != 21 {
 		t.Fatalf("subscribe got %+v", r)
@@ -79,7 +79,7 @@ func TestLiveLeavesOutWhatIsOld(t *testing.T) {
 func TestLiveEndsWithTheMembership(t *testing.T) {
 	c := sessiontest.New(t)
 	c.Room(t, "r", "bob", "cas")
-	d := sessiontest.Login(t, config(), c.Deps(), "bob", "d")
+	d := sessiontest.Login(t, sessiontest.Config(), c.Deps(), "bob", "d")
 	d.Send(`{"type":"subscribe","ref":1,"conv":"r","live":true}`)
 	d.Answer(1)
 	d.Stall(true)
@@ -116,7 +116,7 @@ func TestLiveViewersAskTogether(t *testing.T) {
 		defer deps.Accesses.Close()
 		var all []*sessiontest.Device
 		for i := range viewers {
-			d := sessiontest.Login(t, config(), deps, "bob", fmt.Sprint("d", i))
+			d := sessiontest.Login(t, sessiontest.Config(), deps, "bob", fmt.Sprint("d", i))
 			d.Send(`{"type":"subscribe","ref":1,"conv":"r","live":true}`)
 			d.Answer(1)
 			d.Stall(true)
@@ -149,7 +149,7 @@ func TestLiveDuringMemberChanges(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := sessiontest.New(t)
 		c.Room(t, "r", "bob")
-		d := sessiontest.Login(t, config(), c.Deps(), "bob", "d")
+		d := sessiontest.Login(t, sessiontest.Config(), c.Deps(), "bob", "d")
 		d.Send(`{"type":"subscribe","ref":1,"conv":"r","live":true}`)
 		d.Answer(1)
 		synctest.Wait()

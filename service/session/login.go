@@ -8,6 +8,8 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/internal/trace"
+	"github.com/chatnode/chatnode/service/authz"
+	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -26,7 +28,7 @@ func (s *Session) hello(req *wire.HelloRequest, st state, now time.Time) {
 	}
 	who, err := s.deps.Verify(token)
 	if err == nil {
-		err = CheckCaller(s.deps.Backend.Level(), &who)
+		err = authz.CheckCaller(s.deps.Backend.Level(), &who)
 	}
 	device := req.Device
 	if err == nil {
@@ -105,12 +107,12 @@ func sameCaller(a, b *auth.Principal) bool {
 
 func (s *Session) welcome(ref uint64, now time.Time) *wire.Reply {
 	limits := wire.DefaultLimits()
-	limits.FileBytes = s.fileBytes()
+	limits.FileBytes = s.deps.Sender.FileBytes()
 	limits.Unacked, limits.Subscriptions = uint64(s.cfg.UnackedMax), uint64(s.cfg.SubscriptionsMax)
 	return &wire.Reply{Type: wire.Welcome, Ref: ref, ReturnMS: s.deps.Registry.returnMS(), Hello: wire.WelcomeBody{
-		User: s.who.User, Device: s.device, Session: s.id, Node: s.deps.Node, Cluster: ClusterOf(s.deps.Backend), Version: wire.Version,
+		User: s.who.User, Device: s.device, Session: s.id, Node: s.deps.Node, Cluster: router.ClusterOf(s.deps.Backend), Version: wire.Version,
 		TimeMS: s.deps.Clock.At(now).UnixMilli(), ExpiresMS: s.expiresMS(),
-		Limits: limits, Features: s.features(), PrivateMember: s.deps.Sender.privacy.Member, Guest: s.who.Guest && !s.who.Provisional,
+		Limits: limits, Features: s.features(), PrivateMember: s.deps.Sender.Privacy().Member, Guest: s.who.Guest && !s.who.Provisional,
 	}}
 }
 

@@ -67,7 +67,7 @@ func membershipChanges(t *testing.T, seed uint64, level fsm.Level) {
 	for id, l := range lives {
 		l.head = c.Must(t, conv.Create{Conv: id, Kind: chat.Group, Policy: l.policy, Creator: "ann", Device: "d", ClientID: sessiontest.ID(1 << 40)}).Seq
 	}
-	cfg, deps := config(), c.Deps()
+	cfg, deps := sessiontest.Config(), c.Deps()
 	cfg.CatchUpBytes, cfg.FrameBytes, cfg.QueueBytesMax = 2<<10, 1<<10, 8<<10
 	type view struct {
 		d    *sessiontest.Device

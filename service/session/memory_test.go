@@ -18,7 +18,7 @@ func TestFramesAreLetGo(t *testing.T) {
 	c.Room(t, "r", "bob")
 	large := strings.Repeat("x", 1000)
 	for name, frame := range map[string]string{
-		"send":      sendFrame(2, 2, "r", large),
+		"send":      sessiontest.SendFrame(2, 2, "r", large),
 		"refused":   fmt.Sprintf(`{"type":"send","ref":2,"conv":"r","id":%q,"text":7,"content_type":%q}`, sessiontest.ID(3), large),
 		"members":   fmt.Sprintf(`{"type":"members","ref":2,"conv":"r","id":%q,"changes":[{"user":"cas","role":"reader"}],"x":%q}`, sessiontest.ID(4), large),
 		"create":    fmt.Sprintf(`{"type":"create","ref":2,"conv":"s","id":%q,"kind":"group","title":"S","x":%q}`, sessiontest.ID(5), large),
@@ -28,7 +28,7 @@ func TestFramesAreLetGo(t *testing.T) {
 		"unknown":   fmt.Sprintf(`{"type":%q,"ref":2,"conv":"r"}`, large),
 	} {
 		t.Run(name, func(t *testing.T) {
-			d := sessiontest.Login(t, config(), c.Deps(), "bob", "d")
+			d := sessiontest.Login(t, sessiontest.Config(), c.Deps(), "bob", "d")
 			gone := make(chan struct{})
 			func() {
 				b := []byte(frame)

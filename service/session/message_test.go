@@ -19,7 +19,7 @@ func TestMessagesChangeLive(t *testing.T) {
 	c.Room(t, "a", "bob")
 	c.Say(t, "a", 1, "helo")
 	deps := c.Deps()
-	ann, bob := sessiontest.Login(t, config(), deps, "ann", "phone"), sessiontest.Login(t, config(), deps, "bob", "phone")
+	ann, bob := sessiontest.Login(t, sessiontest.Config(), deps, "ann", "phone"), sessiontest.Login(t, sessiontest.Config(), deps, "bob", "phone")
 	bob.Send(`{"type":"subscribe","ref":1,"conv":"a"}`)
 	bob.Answer(1)
 	do := func(d *sessiontest.Device, ref uint64, typ, rest string) {
@@ -71,7 +71,7 @@ func TestFormerMemberSeesNoLaterText(t *testing.T) {
 	act(12, chat.Edit, 2, "hello without bob")
 	act(13, chat.React, 2, "👍")
 	act(14, chat.React, 3, "👍")
-	bob := sessiontest.Login(t, config(), c.Deps(), "bob", "phone")
+	bob := sessiontest.Login(t, sessiontest.Config(), c.Deps(), "bob", "phone")
 	bob.Send(`{"type":"history","ref":1,"conv":"a","view":"messages"}`)
 	notes := bob.Answer(1).Notes
 	if len(notes) != 1 || notes[0].Text != "hello" || notes[0].Edit != 4 || len(notes[0].Reactions) > 0 {
@@ -85,7 +85,7 @@ func TestDeletedConversationEnds(t *testing.T) {
 	c.Do(t, fsm.RaiseLevel{To: fsm.Level2})
 	c.Room(t, "a", "bob")
 	deps := c.Deps()
-	ann, bob := sessiontest.Login(t, config(), deps, "ann", "phone"), sessiontest.Login(t, config(), deps, "bob", "phone")
+	ann, bob := sessiontest.Login(t, sessiontest.Config(), deps, "ann", "phone"), sessiontest.Login(t, sessiontest.Config(), deps, "bob", "phone")
 	bob.Send(`{"type":"subscribe","ref":1,"conv":"a","from":1}`)
 	bob.Answer(1)
 	remove := `{"type":"delete","ref":2,"conv":"a","id":%q}`

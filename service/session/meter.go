@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/trace"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -41,4 +42,13 @@ func (s *Session) measured(t wire.Type, fetch fetcher, at readStart) fetcher {
 		s.meter().Read(s.cfg.ReadWait - s.timeLeft(at))
 		return rep, err
 	}
+}
+
+// beginSpan starts the trace span of a request. It returns nil if the request is not sampled.
+func (s *Session) beginSpan(t wire.Type) *trace.Span {
+	tracer := s.deps.Tracer
+	if !tracer.Sampled(s.parent) {
+		return nil
+	}
+	return tracer.Serve(t.String(), s.parent)
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/cpubudget"
+	"github.com/chatnode/chatnode/service/queries"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -41,13 +42,14 @@ func TestOverloadRejectsExcessReadsButNoSend(t *testing.T) {
 			const excess = 5
 			if overloaded {
 				deps.CPU, want = overloadedBudget(), excess
+				deps.Shedder = queries.NewShedder(deps.CPU, deps.Backend)
 			}
 			devices := make([]*sessiontest.Device, 32*runtime.GOMAXPROCS(0)+excess)
 			for i := range devices {
-				devices[i] = sessiontest.Login(t, config(), deps, "bob", fmt.Sprint("d", i))
+				devices[i] = sessiontest.Login(t, sessiontest.Config(), deps, "bob", fmt.Sprint("d", i))
 			}
 			for i, d := range devices {
-				d.Send(`[{"type":"history","ref":1,"conv":"r"},` + sendFrame(2, uint64(i), "r", "x") + "]")
+				d.Send(`[{"type":"history","ref":1,"conv":"r"},` + sessiontest.SendFrame(2, uint64(i), "r", "x") + "]")
 			}
 			rejected := 0
 			for _, d := range devices {
@@ -72,7 +74,8 @@ func TestOverloadMergesListUpdates(t *testing.T) {
 		c.Room(t, "r", "bob")
 		deps := c.Deps()
 		deps.CPU = overloadedBudget()
-		d := sessiontest.Login(t, config(), deps, "bob", "phone")
+		deps.Shedder = queries.NewShedder(deps.CPU, c)
+		d := sessiontest.Login(t, sessiontest.Config(), deps, "bob", "phone")
 		d.Send(`{"type":"feed","ref":1}`)
 		d.Answer(1)
 		const messages = 10

@@ -5,10 +5,9 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/service/presence"
-	"github.com/chatnode/chatnode/shard/router"
+	"github.com/chatnode/chatnode/service/queries"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -47,7 +46,7 @@ func (s *Session) watch(req *wire.WatchRequest) {
 	s.hearTyping()
 	s.mu.Lock()
 	if s.presence.viewer == nil && s.state == live {
-		s.presence.viewer = s.deps.Presence.View(s.who.User, Knows(s.deps.Backend), s.deps.Sharing.StillVisible, s.pushPresence)
+		s.presence.viewer = s.deps.Presence.View(s.who.User, queries.Knows(s.deps.Backend), s.deps.Sharing.StillVisible, s.pushPresence)
 	}
 	v := s.presence.viewer
 	s.mu.Unlock()
@@ -67,7 +66,7 @@ func (s *Session) watch(req *wire.WatchRequest) {
 		case seen.Large:
 			turn.Skip()
 			rep.Presence.TTLMS = uint64(presenceLife.Milliseconds())
-			rep.Presence.Users = s.deps.Presence.Look(ctx, s.who.User, seen.Users, Knows(s.deps.Backend), v.Pauses.Load())
+			rep.Presence.Users = s.deps.Presence.Look(ctx, s.who.User, seen.Users, queries.Knows(s.deps.Backend), v.Pauses.Load())
 		default:
 			rep.Presence.Users, err = turn.Watch(ctx, seen.Users, seen.Open)
 		}
@@ -120,7 +119,7 @@ func (s *Session) hearTyping() {
 }
 
 func (b *subscription) hearTyping() {
-	knows := Knows(b.s.deps.Backend)
+	knows := queries.Knows(b.s.deps.Backend)
 	b.tail.HearTyping(func(u chat.UserID) {
 		if u != b.s.who.User && b.admitted() {
 			b.s.deps.Presence.IfShown(u, b.s.who.User, knows, func() { b.s.pushSoft(&wire.Reply{Type: wire.Typing, Conv: b.conv, User: u}) })
@@ -151,15 +150,6 @@ func (s *Session) pushSoft(r *wire.Reply) bool {
 	s.out.add(r)
 	s.unlockAndWake()
 	return true
-}
-
-// Knows returns a function that reports whether a user has another user as a contact. The function returns false if the lookup
-// fails.
-func Knows(b Backend) presence.Knows {
-	return func(ctx context.Context, u, contact chat.UserID) bool {
-		is, err := router.Ask(ctx, b, user.ContactQuery{User: u, Contact: contact})
-		return err == nil && is
-	}
 }
 
 // peer returns the presence of the other user of a direct conversation, for the ack of a message. The caller holds s.mu.

@@ -3,13 +3,9 @@ package session
 import (
 	"context"
 
-	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
-	"github.com/chatnode/chatnode/fsm/conv/reads"
-	"github.com/chatnode/chatnode/service/guest"
-	"github.com/chatnode/chatnode/service/search"
-	"github.com/chatnode/chatnode/shard/router"
+	"github.com/chatnode/chatnode/internal/retryafter"
+	"github.com/chatnode/chatnode/service/queries"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -20,22 +16,18 @@ func (s *Session) read(req wire.Request, level wire.Level) {
 			return nil, chat.E(req.Type().String(), chat.Timeout, "the request timed out; try again", err)
 		}
 		if req, ok := req.(*wire.FeedRequest); ok {
-			rep, err := s.fetchFeed(ctx, req)
-			if err != nil {
-				return rep, err
-			}
-			return rep, guest.Filter(ctx, s.deps.Backend, &s.who, rep)
+			return s.lists.Fetch(ctx, req)
 		}
-		return FetchFor(ctx, s.deps.Backend, &s.who, req)
+		return queries.FetchFor(ctx, s.deps.Backend, &s.who, req)
 	}
-	s.enqueueRequest(req, level, func(ctx context.Context) (*wire.Reply, error) { return ReadOrShed(ctx, s.deps, fetch) })
+	s.enqueueRequest(req, level, func(ctx context.Context) (*wire.Reply, error) { return queries.ReadOrShed(ctx, s.deps.Shedder, fetch) })
 }
 
 // fetcher performs the read for a request. It is called again if the output queue had no space for its result.
 type fetcher func(context.Context) (*wire.Reply, error)
 
 func (s *Session) tooManyRequests() error {
-	return busy(s.cfg.RequestsMax, "requests per connection")
+	return retryafter.Busy(s.cfg.RequestsMax, "requests per connection")
 }
 
 // enqueueRequest queues a read that the client requested, or rejects it if too many are pending. Stale reads never wait for a
@@ -76,128 +68,7 @@ func (s *Session) answer(req wire.Request, fetch fetcher, l *readQueue, at readS
 	s.in.requests--
 	s.answerLocked(req.Head().Ref, rep, err)
 	s.unlockAndWake()
-	if req, ok := req.(*wire.FeedRequest); ok && err == nil && rep.Feed.Token != "" {
-		if p := s.pushOf(req); p != nil {
-			s.followFeed(p, rep.Feed.Token)
-		}
+	if req, ok := req.(*wire.FeedRequest); ok && err == nil {
+		s.lists.Follow(req, rep.Feed.Token)
 	}
-}
-
-// FetchFor executes a search, or a request for [Fetch], with the caller's rights.
-func FetchFor(ctx context.Context, b Backend, who *auth.Principal, req wire.Request) (*wire.Reply, error) {
-	personal := req.Head().Conv == ""
-	switch req := req.(type) {
-	case *wire.FeedRequest, *wire.DraftsRequest, *wire.KeysRequest, *wire.ThreadRequest:
-		personal = true
-	case *wire.SearchRequest:
-		q, err := SearchQuery(req, who, b.Level())
-		if err != nil {
-			return nil, err
-		}
-		found, err := Search(ctx, b, q, req.Place)
-		return &wire.Reply{Type: wire.Search, Found: found}, err
-	case *wire.HistoryRequest:
-		personal = req.View == wire.ViewAnswers
-	}
-	if !personal {
-		return Fetch(ctx, b, ReaderOf(who), req)
-	}
-	rep, err := Fetch(ctx, b, who.User, req)
-	if err != nil {
-		return rep, err
-	}
-	return rep, guest.Filter(ctx, b, who, rep)
-}
-
-// Fetch executes a validated read request: feed, history, thread, reactions, keys, drafts, info or proof.
-func Fetch(ctx context.Context, b Backend, user chat.UserID, req wire.Request) (rep *wire.Reply, err error) {
-	if req, ok := req.(*wire.HistoryRequest); ok {
-		return history(ctx, b, user, req)
-	}
-	rep = &wire.Reply{Type: req.Type()}
-	switch req := req.(type) {
-	case *wire.FeedRequest:
-		rep.Feed, err = readFeed(ctx, b, user, req, nil, new(unreadSums))
-	case *wire.ReactionsRequest:
-		return reactors(ctx, b, user, req)
-	case *wire.KeysRequest:
-		rep.Logs, err = readKeys(ctx, b, user, req)
-	case *wire.DraftsRequest:
-		rep.Drafts, err = readDrafts(ctx, b, user, req)
-	case *wire.ThreadRequest:
-		return thread(ctx, b, user, req)
-	case *wire.InfoRequest:
-		fresh := reads.Freshness{Level: req.Level, MinSeq: req.MinSeq}
-		rep.Info, err = router.Ask(ctx, b, reads.InfoQuery{Conv: req.Conv, User: user, Freshness: fresh})
-		if rep.Info.RestrictedUntilMS <= b.Clock().Now().UnixMilli() {
-			rep.Info.RestrictedUntilMS = 0
-		}
-	case *wire.ProofRequest:
-		rep.Proof, err = proof(ctx, b, user, req)
-	}
-	return rep, err
-}
-
-func history(ctx context.Context, b Backend, user chat.UserID, req *wire.HistoryRequest) (*wire.Reply, error) {
-	q := HistoryQuery(req, user)
-	if req.TimeMS != nil {
-		seq, err := router.Ask(ctx, b, search.TimeQuery{Freshness: q.Freshness, Conv: q.Conv, User: user, TimeMS: *req.TimeMS})
-		if err != nil {
-			return nil, err
-		}
-		q.Mode, q.Seq = reads.After, max(seq, 1)-1
-	}
-	if req.View == "" || b.Level() < fsm.Level2 { // below feature level 2, messages cannot change, so there are no notes
-		p, err := router.Ask(ctx, b, q)
-		return PageReply(&q, &p), err
-	}
-	view := reads.MessagesQuery{Query: q, Pinned: req.View == wire.ViewPinned, Files: req.View == wire.ViewFiles}
-	view.Timeline, view.Answers = req.View == wire.ViewTimeline, req.View == wire.ViewAnswers
-	if req.View == wire.ViewThread {
-		view.Thread = req.Target
-	}
-	m, err := router.Ask(ctx, b, view)
-	rep := PageReply(&q, &m.Page)
-	rep.From, rep.To, rep.Notes = m.From, m.To, m.Notes
-	return rep, err
-}
-
-// HistoryQuery converts a history request to a query. It ignores the request's time and view.
-func HistoryQuery(req *wire.HistoryRequest, user chat.UserID) reads.Query {
-	q := reads.Query{Conv: req.Conv, User: user, Mode: reads.Latest, Limit: int(req.Limit)}
-	q.Level, q.MinSeq = req.Level, req.MinSeq
-	switch {
-	case req.Before != nil:
-		q.Mode, q.Seq = reads.Before, *req.Before
-	case req.After != nil:
-		q.Mode, q.Seq = reads.After, *req.After
-	case req.Around != nil:
-		q.Mode, q.Seq = reads.Around, *req.Around
-	}
-	return q
-}
-
-// PageReply converts the result of the query q to a page frame.
-func PageReply(q *reads.Query, p *reads.Page) *wire.Reply {
-	more := p.Before
-	switch q.Mode {
-	case reads.After:
-		more = p.After
-	case reads.Around:
-		more = p.Before || p.After
-	}
-	return &wire.Reply{Type: wire.Page, Conv: q.Conv, Entries: p.Entries, Head: p.Head, More: more}
-}
-
-func proof(ctx context.Context, b Backend, user chat.UserID, req *wire.ProofRequest) (wire.ProofReply, error) {
-	q := reads.ProofQuery{Conv: req.Conv, User: user, Size: req.Size, Seq: req.Seq, OldSize: req.FromSize}
-	q.Level, q.MinSeq = req.Level, req.MinSeq
-	p, err := router.Ask(ctx, b, q)
-	r := wire.ProofReply{Conv: p.Conv, Size: p.Size, Root: p.Root}
-	if p.Seq != 0 {
-		r.Seq, r.Leaf, r.Path = p.Seq, p.Leaf, p.Inclusion
-	} else {
-		r.FromSize, r.FromRoot, r.Path = p.OldSize, p.OldRoot, p.Consistency
-	}
-	return r, err
 }

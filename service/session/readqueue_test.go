@@ -80,7 +80,7 @@ func unanswered(t *testing.T, d *sessiontest.Device, refs []int) {
 // others of the connection alone, whatever these are.
 func TestReadsThatWaitHoldNobodyUp(t *testing.T) {
 	deps := dying(t)
-	cfg := config()
+	cfg := sessiontest.Config()
 	cfg.ReadWait = 10 * time.Minute
 	d := sessiontest.Login(t, cfg, deps, "bob", "d")
 	waiting := numbers(100, 58)
@@ -105,7 +105,7 @@ func TestReconnectWithoutSomeLeaders(t *testing.T) {
 	c := sessiontest.New(t)
 	deps := c.Deps()
 	deps.Backend = leaderless{c}
-	cfg := config()
+	cfg := sessiontest.Config()
 	cfg.ReadWait = 10 * time.Minute
 	var all []string
 	var good, bad []int
@@ -134,7 +134,7 @@ func TestReconnectWithoutSomeLeaders(t *testing.T) {
 func TestTimeOfReadsCountsFromArrival(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		deps := dying(t)
-		d := sessiontest.Login(t, config(), deps, "bob", "d")
+		d := sessiontest.Login(t, sessiontest.Config(), deps, "bob", "d")
 		began := time.Now()
 		d.Send(frames(`{"type":"history","ref":%d,"conv":"dead"}`, numbers(100, 64)...))
 		d.Send(`{"type":"subscribe","ref":1,"conv":"dead"}`)
@@ -143,8 +143,8 @@ func TestTimeOfReadsCountsFromArrival(t *testing.T) {
 				t.Errorf("answer to %d = %+v, want timeout", ref, r)
 			}
 		}
-		if took := time.Since(began); took > config().ReadWait {
-			t.Errorf("the last answer came after %v, want %v", took, config().ReadWait)
+		if took := time.Since(began); took > sessiontest.Config().ReadWait {
+			t.Errorf("the last answer came after %v, want %v", took, sessiontest.Config().ReadWait)
 		}
 		d.Close()
 	})
@@ -157,7 +157,7 @@ func TestTimeOfReadsStandsStillWithTheClient(t *testing.T) {
 		c := sessiontest.New(t)
 		c.Room(t, "r", "bob")
 		c.Room(t, "s", "bob")
-		cfg := config()
+		cfg := sessiontest.Config()
 		cfg.QueueBytesMax, cfg.ReadersMax = 1<<10, 1
 		deps, gate := c.Deps(), make(chan struct{})
 		deps.Backend = gated{c, gate}
@@ -197,7 +197,7 @@ func TestTimeOfSendsBeginsWhenTheirTurnComes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := sessiontest.New(t)
 		c.Room(t, "r", "bob")
-		cfg := config()
+		cfg := sessiontest.Config()
 		cfg.QueueBytesMax = 1
 		deps := c.Deps()
 		deps.Backend = punctual{c}
@@ -206,7 +206,7 @@ func TestTimeOfSendsBeginsWhenTheirTurnComes(t *testing.T) {
 		received := make(chan struct{})
 		go func() {
 			defer close(received)
-			d.Send(`[{"type":"ping","ref":1},` + sendFrame(2, 2, "r", "x") + `,` +
+			d.Send(`[{"type":"ping","ref":1},` + sessiontest.SendFrame(2, 2, "r", "x") + `,` +
 				fmt.Sprintf(`{"type":"create","ref":3,"conv":"s","id":%q,"kind":"group"}`, sessiontest.ID(3)) + `,{"type":"ping","ref":4}]`)
 		}()
 		synctest.Wait() // the pong fills the queue
@@ -234,7 +234,7 @@ func TestReadsThatComeBackAtOnceAreBounded(t *testing.T) {
 		c := sessiontest.New(t)
 		c.Room(t, "r", "bob")
 		c.Say(t, "r", 1, strings.Repeat("x", each))
-		cfg := config()
+		cfg := sessiontest.Config()
 		deps, gate := c.Deps(), make(chan struct{})
 		deps.Backend = gated{c, gate}
 		d := sessiontest.Login(t, cfg, deps, "bob", "d")

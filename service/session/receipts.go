@@ -6,6 +6,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/service/queries"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -62,7 +63,7 @@ func (s *Session) ofOthers(marks []reads.Mark) []wire.MemberMark {
 func (s *Session) readMarks(b *subscription) {
 	ctx, cancel := context.WithTimeout(s.reads.ctx, s.cfg.ReadWait)
 	defer cancel()
-	marks, err := router.Ask(ctx, s.deps.Backend, reads.MarksQuery{Conv: b.conv, User: ReaderOf(&s.who)})
+	marks, err := router.Ask(ctx, s.deps.Backend, reads.MarksQuery{Conv: b.conv, User: queries.ReaderOf(&s.who)})
 	s.mu.Lock()
 	switch code := chat.CodeOf(err); {
 	case b.closed || s.finished():

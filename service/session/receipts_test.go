@@ -49,7 +49,7 @@ func marksOfOthers(t *testing.T, level fsm.Level) {
 	c.Room(t, "a", "bob", "cas", "dan")
 	c.Say(t, "a", 1, "hello")
 	deps := c.Deps()
-	ann, bob := sessiontest.Login(t, config(), deps, "ann", "phone"), sessiontest.Login(t, config(), deps, "bob", "phone")
+	ann, bob := sessiontest.Login(t, sessiontest.Config(), deps, "ann", "phone"), sessiontest.Login(t, sessiontest.Config(), deps, "bob", "phone")
 	mark := func(m conv.MarkItem) {
 		t.Helper()
 		m.Conv = "a"
@@ -86,7 +86,7 @@ func TestSubscriptionTakesOneRead(t *testing.T) {
 		c.Must(t, conv.Marks{Conv: "a", Items: []conv.MarkItem{{Conv: "a", User: "bob", Read: 1}}})
 		deps := c.Deps()
 		for i, id := range []chat.ConvID{"a", "a", "crowded"} { // the second finds the conversation open on this node
-			d := sessiontest.Login(t, config(), deps, "ann", fmt.Sprint("phone", i))
+			d := sessiontest.Login(t, sessiontest.Config(), deps, "ann", fmt.Sprint("phone", i))
 			synctest.Wait()
 			before := c.Reads()
 			d.Send(fmt.Sprintf(`{"type":"subscribe","ref":1,"conv":%q,"from":1,"marks":true}`, id))
@@ -121,7 +121,7 @@ func TestCrowdSharesItsFirstRead(t *testing.T) {
 		for range rows.MarkMembersMax {
 			t.Cleanup(c.Hub.Open("r", false, func() {}).Close)
 		}
-		d := sessiontest.Login(t, config(), deps, "bob", "d")
+		d := sessiontest.Login(t, sessiontest.Config(), deps, "bob", "d")
 		d.Send(`{"type":"subscribe","ref":1,"conv":"r","marks":true}`)
 		if r := d.Answer(1); r.Type != wire.Subscribed {
 			t.Errorf("got %+v", r)

@@ -19,7 +19,6 @@ type Registry struct {
 	returns  returns
 
 	connections atomic.Uint64 // the number of connections since the node started
-	reads       atomic.Int64  // see [ReadOrShed]
 }
 
 type deviceKey struct {

@@ -2,18 +2,19 @@ package session
 
 import (
 	"context"
-	"fmt"
 	"strings"
 	"sync"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/retryafter"
+	"github.com/chatnode/chatnode/service/writes"
 	"github.com/chatnode/chatnode/wire"
 )
 
-// writes tracks the commands of a session that have no response yet.
-type writes struct {
+// pendingWrites tracks the commands of a session that have no response yet.
+type pendingWrites struct {
 	pipelines map[chat.ConvID]*pipeline
 	inflight  int
 	confirmed confirmations
@@ -43,7 +44,7 @@ type pending struct {
 	id       chat.ClientID
 	came     time.Time
 	conv     chat.ConvID // the conversation ID to include in the ack, or ""
-	msg      Outgoing
+	msg      writes.Outgoing
 	done     func(fsm.Result, error) // the method complete
 }
 
@@ -57,14 +58,14 @@ func (s *Session) send(req wire.Request, now time.Time) {
 	}
 	head := req.Head()
 	p.s, p.ref, p.id, p.came = s, head.Ref, head.ID, now
-	p.msg.fill(req, &s.who, s.device, nil, p.done)
-	if to := p.msg.cmd.Direct; to != "" {
-		if err := CheckPeer(s.deps.Backend, s.who.User, to); err != nil {
+	p.msg.Fill(req, &s.who, s.device, nil, p.done)
+	if to := p.msg.To(); to != "" {
+		if err := writes.CheckPeer(s.deps.Backend, s.who.User, to); err != nil {
 			s.refuse(p.ref, err)
 			p.free()
 			return
 		}
-		p.conv = p.msg.cmd.Conv
+		p.conv = p.msg.Conv()
 	}
 	waits, err := s.startSend(p)
 	if err != nil {
@@ -72,9 +73,9 @@ func (s *Session) send(req wire.Request, now time.Time) {
 		s.failSend(req, err)
 		return
 	}
-	p.msg.span = s.beginSpan(req.Type())
-	p.msg.checked = s.deps.Sender.checks(&p.msg)
-	if waits || p.msg.slow() || s.deps.Sender.mayWait(&p.msg) && s.canHold(p.pipeline) {
+	p.msg.Span = s.beginSpan(req.Type())
+	mustHold := waits || s.deps.Sender.Slow(&p.msg)
+	if mustHold || s.deps.Sender.MayWait(&p.msg) && s.canHold(p.pipeline) {
 		s.hold(p)
 	} else if s.prepare(s.ctx, p) {
 		s.deps.Sender.Submit(&p.msg, now.Add(s.cfg.ProposeWait))
@@ -95,23 +96,23 @@ func (s *Session) prepare(ctx context.Context, p *pending) bool {
 func (s *Session) startSend(p *pending) (waits bool, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	cmd := &p.msg.cmd
-	line := s.pipeline(cmd.Conv)
+	line := s.pipeline(p.msg.Conv())
 	switch {
-	case !p.msg.edit && line.unacked >= s.cfg.UnackedMax:
-		return false, busy(s.cfg.UnackedMax, "messages per conversation")
+	case !p.msg.IsEdit() && line.unacked >= s.cfg.UnackedMax:
+		return false, retryafter.Busy(s.cfg.UnackedMax, "messages per conversation")
 	case s.writes.inflight >= s.cfg.SendsMax:
 		s.dropIdle(line)
-		return false, busy(s.cfg.SendsMax, "writes per connection")
-	case p.msg.edit:
+		return false, retryafter.Busy(s.cfg.SendsMax, "writes per connection")
+	case p.msg.IsEdit():
 		line.edits++
 	default:
-		cmd.After = line.chain(cmd.ClientID, cmd.After, s.writes.confirmed.received)
+		p.msg.SetAfter(line.chain(p.id, p.msg.After(), s.writes.confirmed.received))
 		line.unacked++
 		s.presence.typedAt = 0 // do not throttle the typing indicator for the next message
 	}
 	s.writes.inflight++
-	p.pipeline, cmd.Conv = line, line.conv // unlike the request's ID, this copy does not keep the frame in memory
+	p.pipeline = line
+	p.msg.SetConv(line.conv) // unlike the request's ID, this copy does not keep the frame in memory
 	return len(line.held) > 0, nil
 }
 
@@ -149,7 +150,7 @@ func (s *Session) failSend(req wire.Request, err error) {
 	s.mu.Lock()
 	s.refuseLocked(req.Head().Ref, err)
 	if send, ok := req.(*wire.SendRequest); ok && s.state == live && !send.ID.IsZero() {
-		if conv := destination(send, s.who.User); chat.ValidConvID(conv) {
+		if conv := writes.Destination(send, s.who.User); chat.ValidConvID(conv) {
 			line := s.pipeline(conv)
 			line.chain(send.ID, send.After, s.writes.confirmed.received)
 			s.addFailure(line, send.ID)
@@ -165,20 +166,29 @@ func (s *Session) dropIdle(line *pipeline) {
 	}
 }
 
-// busy returns the error for a request that exceeds a limit on pending operations.
-func busy(limit int, what string) error {
-	return RetryAfter(chat.Busy, fmt.Sprintf("too many pending requests: the limit is %d %s; try again shortly", limit, what), 20*time.Millisecond)
+// expectMessage checks the recipient of a direct conversation in advance, which saves the next message a round trip. It requires an open
+// subscription, which proves that the conversation exists, so that a later deletion blocks it. The caller holds s.mu.
+func (s *Session) expectMessage(id chat.ConvID) {
+	b, sender := s.subs.all[id], s.deps.Sender
+	if b == nil || !b.open || !sender.WantsRecipientChecked(id) {
+		return
+	}
+	peer := chat.DirectPeer(b.conv, s.who.User)
+	if peer == "" || len(s.reads.subscribe.jobs) >= s.cfg.RequestsMax { // the rest of the queue is for subscriptions
+		return
+	}
+	s.enqueueRead(&s.reads.subscribe, func() { sender.CheckRecipientEarly(b.conv, s.who.User, peer) })
 }
 
 func (p *pending) free() {
 	p.s, p.pipeline, p.conv = nil, nil, ""
-	p.msg.clear()
+	p.msg.Clear()
 	pendingPool.Put(p)
 }
 
 // complete queues the response to a send or an edit. It runs on the goroutine that delivers the result, and must not block.
 func (p *pending) complete(r fsm.Result, err error) {
-	s, edit := p.s, p.msg.edit
+	s, edit := p.s, p.msg.IsEdit()
 	s.meter().Wrote(time.Since(p.came))
 	s.mu.Lock()
 	s.writes.inflight--
@@ -206,6 +216,6 @@ func (p *pending) complete(r fsm.Result, err error) {
 	*unacked--
 	s.dropIdle(p.pipeline)
 	s.unlockAndWake()
-	p.msg.span.End(err)
+	p.msg.Span.End(err)
 	p.free()
 }

@@ -12,8 +12,11 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/retryafter"
 	"github.com/chatnode/chatnode/internal/trace"
 	"github.com/chatnode/chatnode/service/authz"
+	"github.com/chatnode/chatnode/service/convlist"
+	"github.com/chatnode/chatnode/service/writes"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -41,11 +44,10 @@ type Session struct {
 
 	in       intake
 	out      output
-	writes   writes
+	writes   pendingWrites
 	reads    *readQueues // nil until the first read, because many connections never read
 	subs     subscriptions
-	feed     feedPush
-	lists    []*feedPush // the filtered conversation lists
+	lists    *convlist.Live // nil until the first feed request, and immutable afterwards; never call it while mu is held
 	presence presenceState
 }
 
@@ -109,7 +111,7 @@ func (s *Session) Close() {
 		s.reads.end()
 	}
 	s.out.room.Broadcast()
-	feeds, member, viewer, left := append([]*feedPush{&s.feed}, s.lists...), s.presence.member, s.presence.viewer, s.presence.left
+	lists, member, viewer, left := s.lists, s.presence.member, s.presence.viewer, s.presence.left
 	s.mu.Unlock()
 	if was == closed {
 		return
@@ -118,8 +120,8 @@ func (s *Session) Close() {
 	if viewer != nil {
 		viewer.Close()
 	}
-	for _, p := range feeds {
-		s.stopFeed(p)
+	if lists != nil {
+		lists.Close()
 	}
 	for _, t := range tails {
 		t.Close()
@@ -225,12 +227,12 @@ func (s *Session) Receive(frame []byte, now time.Time) {
 			s.meter().Received()
 		}
 		if err == nil {
-			err = CheckLevel(s.deps.Backend.Level(), req)
+			err = writes.CheckLevel(s.deps.Backend.Level(), req)
 		}
 		switch {
 		case err == nil && !allowed:
-			s.failSend(req,
-				RetryAfter(chat.RateLimited, fmt.Sprintf("rate limit exceeded: a connection may send at most %d requests per second", s.cfg.ObjectsPerSecMax), time.Second))
+			s.failSend(req, retryafter.Error(chat.RateLimited,
+				fmt.Sprintf("rate limit exceeded: a connection may send at most %d requests per second", s.cfg.ObjectsPerSecMax), time.Second))
 		case err == nil:
 			s.handle(req, st, now)
 		case d.Broken():
@@ -265,7 +267,7 @@ func (s *Session) handle(req wire.Request, st state, now time.Time) {
 		s.End(chat.Unauthenticated, "the first frame must be a hello frame", 0, now)
 		return
 	}
-	if len(s.writes.creations) > 0 && !checkedConcurrently(req) {
+	if len(s.writes.creations) > 0 && !writes.CheckedConcurrently(req) {
 		s.writes.creations.wait(0)
 	}
 	if err := authz.Frame(req.Type()).Admit(&s.who, s.deps.Writes); err != nil {
@@ -388,13 +390,3 @@ func (s *Session) reserve(counter *int, limit int) bool {
 // finished reports whether no more frames may be queued, because bye was queued or the transport has closed. The caller holds
 // s.mu.
 func (s *Session) finished() bool { return s.out.byeSent || s.state == closed }
-
-// Listen starts a session with a single subscription for an authenticated user, as a server-sent event stream needs. The
-// session gets a unique device ID, so it never replaces another connection.
-func Listen(ctx context.Context, cfg *Config, deps *Deps, tr Transport, who auth.Principal, subscribe *wire.SubscribeRequest) *Session {
-	now := time.Now()
-	s := New(ctx, cfg, deps, tr, "", now)
-	s.enter(who, chat.DeviceID("s-"+s.id), now)
-	s.subscribe(subscribe)
-	return s
-}

@@ -9,32 +9,19 @@ import (
 	"testing"
 	"time"
 
-	"go.uber.org/goleak"
-
 	"github.com/google/go-cmp/cmp"
+	"go.uber.org/goleak"
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/user"
-	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
 	"github.com/chatnode/chatnode/wire"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
-
-func config() *session.Config {
-	c := session.DefaultConfig()
-	c.RetryWait = time.Millisecond
-	c.ReadWait = sessiontest.Wait / 2 // a busy machine is no fault, and a test can still wait for a timeout
-	return &c
-}
-
-func sendFrame(ref, id uint64, conv, text string) string {
-	return fmt.Sprintf(`{"type":"send","ref":%d,"conv":%q,"id":%q,"text":%q}`, ref, conv, sessiontest.ID(id), text)
-}
 
 func upTo(n chat.Seq, from chat.Seq) []chat.Seq {
 	var seqs []chat.Seq
@@ -46,7 +33,7 @@ func upTo(n chat.Seq, from chat.Seq) []chat.Seq {
 
 func TestFirstFrameIsHello(t *testing.T) {
 	c := sessiontest.New(t)
-	d := sessiontest.Connect(t, config(), c.Deps())
+	d := sessiontest.Connect(t, sessiontest.Config(), c.Deps())
 	d.Send(`{"type":"ping","ref":1}`)
 	if end := d.Ending(); end.Code != chat.Unauthenticated {
 		t.Errorf("ended with %q, want unauthenticated", end.Code)
@@ -80,7 +67,7 @@ func TestHello(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			d := sessiontest.Connect(t, config(), deps)
+			d := sessiontest.Connect(t, sessiontest.Config(), deps)
 			d.Send(tt.frame)
 			r := d.Answer(1)
 			if r.Type != tt.want || r.Hello.Device != tt.device || r.Code != tt.code {
@@ -93,9 +80,9 @@ func TestHello(t *testing.T) {
 func TestNewerConnectionReplacesOlder(t *testing.T) {
 	c := sessiontest.New(t)
 	deps := c.Deps()
-	old := sessiontest.Login(t, config(), deps, "ann", "phone")
-	other := sessiontest.Login(t, config(), deps, "ann", "tab")
-	sessiontest.Login(t, config(), deps, "ann", "phone")
+	old := sessiontest.Login(t, sessiontest.Config(), deps, "ann", "phone")
+	other := sessiontest.Login(t, sessiontest.Config(), deps, "ann", "tab")
+	sessiontest.Login(t, sessiontest.Config(), deps, "ann", "phone")
 	if end := old.Ending(); end.Code != chat.Replaced {
 		t.Errorf("the older one ended with %q, want replaced", end.Code)
 	}
@@ -112,8 +99,8 @@ func TestNewerConnectionReplacesOlder(t *testing.T) {
 // one. When its node goes on, the hello of the first one may come last.
 func TestOlderConnectionDoesNotReplaceNewer(t *testing.T) {
 	deps := sessiontest.New(t).Deps()
-	older := sessiontest.Connect(t, config(), deps)
-	newer := sessiontest.Login(t, config(), deps, "ann", "phone")
+	older := sessiontest.Connect(t, sessiontest.Config(), deps)
+	newer := sessiontest.Login(t, sessiontest.Config(), deps, "ann", "phone")
 	older.Send(`{"type":"hello","ref":1,"token":"ann","device":"phone"}`)
 	if end := older.Ending(); end.Code != chat.Replaced {
 		t.Errorf("the older one ended with %q, want replaced", end.Code)
@@ -132,7 +119,7 @@ func TestClock(t *testing.T) {
 	c.Room(t, "r", "bob")
 	now := time.Now()
 	t.Run("no hello", func(t *testing.T) {
-		d := sessiontest.Connect(t, config(), c.Deps())
+		d := sessiontest.Connect(t, sessiontest.Config(), c.Deps())
 		d.S.Tick(now.Add(9 * time.Second))
 		if d.S.Ended() != nil {
 			t.Fatal("ended too early")
@@ -143,7 +130,7 @@ func TestClock(t *testing.T) {
 		}
 	})
 	t.Run("token ends", func(t *testing.T) {
-		d := sessiontest.Login(t, config(), c.Deps(), "bob", "d")
+		d := sessiontest.Login(t, sessiontest.Config(), c.Deps(), "bob", "d")
 		d.S.Tick(now.Add(60*time.Minute + auth.Leeway - time.Second)) // as long as a login with it is taken
 		if d.S.Ended() != nil {
 			t.Fatal("ended too early")
@@ -154,7 +141,7 @@ func TestClock(t *testing.T) {
 		}
 	})
 	t.Run("stands still", func(t *testing.T) {
-		d := sessiontest.Login(t, config(), c.Deps(), "bob", "d")
+		d := sessiontest.Login(t, sessiontest.Config(), c.Deps(), "bob", "d")
 		d.Send(`{"type":"subscribe","ref":2,"conv":"r","from":1}`)
 		d.Answer(2)
 		d.Stall(true)
@@ -172,7 +159,7 @@ func TestClock(t *testing.T) {
 		}
 	})
 	t.Run("idle is no standstill", func(t *testing.T) {
-		d := sessiontest.Login(t, config(), c.Deps(), "bob", "e")
+		d := sessiontest.Login(t, sessiontest.Config(), c.Deps(), "bob", "e")
 		for i := range 10 {
 			d.AwaitIdle()
 			d.S.Tick(now.Add(time.Duration(i) * time.Minute))
@@ -186,13 +173,13 @@ func TestClock(t *testing.T) {
 func TestSendsAreAckedInOrder(t *testing.T) {
 	c := sessiontest.New(t)
 	c.Room(t, "r", "bob")
-	d := sessiontest.Login(t, config(), c.Deps(), "bob", "d")
+	d := sessiontest.Login(t, sessiontest.Config(), c.Deps(), "bob", "d")
 	frame := "["
 	for i := range uint64(32) {
 		if i > 0 {
 			frame += ","
 		}
-		frame += sendFrame(10+i, i, "r", "x")
+		frame += sessiontest.SendFrame(10+i, i, "r", "x")
 	}
 	d.Send(frame + "]")
 	for i := range uint64(32) {
@@ -200,11 +187,11 @@ func TestSendsAreAckedInOrder(t *testing.T) {
 			t.Errorf("answer to %d = %+v, want an ack of seq %d", 10+i, r, 2+i)
 		}
 	}
-	d.Send(sendFrame(50, 3, "r", "x"))
+	d.Send(sessiontest.SendFrame(50, 3, "r", "x"))
 	if r := d.Answer(50); r.Type != wire.Ack || !r.Ack.Dup || r.Ack.Seq != 5 {
 		t.Errorf("the retry got %+v, want the ack of seq 5 again", r)
 	}
-	d.Send(sendFrame(51, 3, "r", "y"))
+	d.Send(sessiontest.SendFrame(51, 3, "r", "y"))
 	if r := d.Answer(51); r.Code != chat.Conflict {
 		t.Errorf("another body under the same id got %+v, want conflict", r)
 	}
@@ -213,7 +200,7 @@ func TestSendsAreAckedInOrder(t *testing.T) {
 func TestUnansweredSendsAreChained(t *testing.T) {
 	c := sessiontest.New(t)
 	c.Room(t, "r", "bob")
-	d := sessiontest.Login(t, config(), c.Deps(), "bob", "d")
+	d := sessiontest.Login(t, sessiontest.Config(), c.Deps(), "bob", "d")
 	var after []chat.ClientID
 	c.Refuse(func(cmd []byte) error {
 		_, body, _ := fsm.Split(cmd)
@@ -224,7 +211,7 @@ func TestUnansweredSendsAreChained(t *testing.T) {
 		return nil
 	})
 	c.Hold()
-	d.Send("[" + sendFrame(1, 1, "r", "a") + "," + sendFrame(2, 2, "r", "b") + "," + sendFrame(3, 3, "other", "c") + "]")
+	d.Send("[" + sessiontest.SendFrame(1, 1, "r", "a") + "," + sessiontest.SendFrame(2, 2, "r", "b") + "," + sessiontest.SendFrame(3, 3, "other", "c") + "]")
 	d.Send(fmt.Sprintf(`{"type":"send","ref":4,"conv":"r","id":%q,"after":%q,"text":"d"}`, sessiontest.ID(4), sessiontest.ID(9)))
 	want := []chat.ClientID{{}, sessiontest.ID(1), {}, sessiontest.ID(9)}
 	if diff := cmp.Diff(want, after); diff != "" {
@@ -237,7 +224,7 @@ func TestUnansweredSendsAreChained(t *testing.T) {
 	if r := d.Answer(2); r.Type != wire.Ack {
 		t.Errorf("the chained send got %+v, want an ack", r)
 	}
-	d.Send(sendFrame(5, 5, "r", "e"))
+	d.Send(sessiontest.SendFrame(5, 5, "r", "e"))
 	d.Answer(5)
 	if last := after[len(after)-1]; !last.IsZero() {
 		t.Errorf("a send with nothing unanswered was chained to %v", last)
@@ -247,12 +234,12 @@ func TestUnansweredSendsAreChained(t *testing.T) {
 func TestUnackedLimit(t *testing.T) {
 	c := sessiontest.New(t)
 	c.Room(t, "r", "bob")
-	cfg := config()
+	cfg := sessiontest.Config()
 	cfg.UnackedMax = 4
 	d := sessiontest.Login(t, cfg, c.Deps(), "bob", "d")
 	c.Hold()
 	for i := range uint64(5) {
-		d.Send(sendFrame(10+i, i, "r", "x"))
+		d.Send(sessiontest.SendFrame(10+i, i, "r", "x"))
 	}
 	if r := d.Answer(14); r.Code != chat.Busy || r.RetryAfterMS == 0 {
 		t.Errorf("the fifth got %+v, want busy with a wait", r)
@@ -267,7 +254,7 @@ func TestUnackedLimit(t *testing.T) {
 
 func TestDirect(t *testing.T) {
 	c := sessiontest.New(t)
-	d := sessiontest.Login(t, config(), c.Deps(), "bob", "d")
+	d := sessiontest.Login(t, sessiontest.Config(), c.Deps(), "bob", "d")
 	d.Send(fmt.Sprintf(`{"type":"send","ref":1,"to":"ann","id":%q,"text":"hi"}`, sessiontest.ID(1)))
 	if r := d.Answer(1); r.Type != wire.Ack || r.Conv != "d~ann~bob" || r.Ack.Seq != 2 {
 		t.Errorf("the first message got %+v, want an ack of seq 2 in d~ann~bob", r)
@@ -284,7 +271,7 @@ func TestReads(t *testing.T) {
 	for i := range uint64(9) {
 		c.Say(t, "r", i, fmt.Sprint("text ", i))
 	}
-	d := sessiontest.Login(t, config(), c.Deps(), "bob", "d")
+	d := sessiontest.Login(t, sessiontest.Config(), c.Deps(), "bob", "d")
 	d.Send(`[{"type":"history","ref":1,"conv":"r","before":5,"limit":2},{"type":"info","ref":2,"conv":"r"},` +
 		`{"type":"proof","ref":3,"conv":"r","seq":3},{"type":"proof","ref":4,"conv":"r","from_size":4,"size":9},` +
 		`{"type":"history","ref":5,"conv":"nowhere"},{"type":"history","ref":6,"conv":"r","level":"stale","min_seq":11},{"type":"ping","ref":7}]`)
@@ -313,7 +300,7 @@ func TestReads(t *testing.T) {
 
 func TestBrokenFrames(t *testing.T) {
 	c := sessiontest.New(t)
-	d := sessiontest.Login(t, config(), c.Deps(), "bob", "d")
+	d := sessiontest.Login(t, sessiontest.Config(), c.Deps(), "bob", "d")
 	d.Send(`[{"type":"ping","ref":5},{"type":"nonsense","ref":6},{"type":"send","ref":7},{"ref":8},7,{"type":"ping","ref":9}]`)
 	for ref, want := range map[uint64]chat.Code{6: chat.UnknownType, 7: chat.Invalid, 8: chat.Invalid} {
 		if r := d.Answer(ref); r.Code != want {
@@ -349,9 +336,9 @@ func TestBrokenFrames(t *testing.T) {
 func TestByeIsTheLast(t *testing.T) {
 	c := sessiontest.New(t)
 	c.Room(t, "r", "bob")
-	d := sessiontest.Login(t, config(), c.Deps(), "bob", "d")
+	d := sessiontest.Login(t, sessiontest.Config(), c.Deps(), "bob", "d")
 	c.Hold()
-	d.Send(sendFrame(1, 1, "r", "x"))
+	d.Send(sessiontest.SendFrame(1, 1, "r", "x"))
 	d.S.End(chat.ShuttingDn, "the node stops", 0, time.Now())
 	d.Ending()
 	for range 1000 {
@@ -375,7 +362,7 @@ func TestFaultsOfTheServiceAreLogged(t *testing.T) {
 	deps := c.Deps()
 	var log bytes.Buffer // read behind the answer
 	deps.Logger = slog.New(slog.NewTextHandler(&log, nil))
-	d := sessiontest.Login(t, config(), deps, "bob", "d")
+	d := sessiontest.Login(t, sessiontest.Config(), deps, "bob", "d")
 	for ref, err := range map[uint64]error{
 		1: errors.New("a cause that only the log may have"),
 		2: chat.E("history", chat.Corrupt, "a checksum does not hold", errors.New("row 17")),
@@ -411,7 +398,7 @@ func TestTokenWithoutAnEndInSight(t *testing.T) {
 		p.Expires = time.Unix(9_999_999_999_999, 0)
 		return p, err
 	}
-	d := sessiontest.Login(t, config(), deps, "bob", "d")
+	d := sessiontest.Login(t, sessiontest.Config(), deps, "bob", "d")
 	if r := d.Got()[0]; r.Hello.ExpiresMS != wire.RefMax {
 		t.Errorf("the token ends at %d, want the greatest number", r.Hello.ExpiresMS)
 	}
@@ -427,7 +414,7 @@ func TestRenewedToken(t *testing.T) {
 		d, err := time.ParseDuration(life)
 		return auth.Principal{User: chat.UserID(user), Expires: now.Add(d)}, err
 	}
-	d := sessiontest.Login(t, config(), deps, "ann/1h", "phone")
+	d := sessiontest.Login(t, sessiontest.Config(), deps, "ann/1h", "phone")
 	d.Send(`{"type":"hello","ref":1,"token":"bob/9h"}`)
 	d.Send(`{"type":"hello","ref":2}`)
 	for ref, want := range map[uint64]chat.Code{1: chat.Forbidden, 2: chat.Invalid} {
@@ -448,7 +435,7 @@ func TestRenewedToken(t *testing.T) {
 // TestDisabledUserLosesConnections that a token of others has opened, and nobody else his.
 func TestDisabledUserLosesConnections(t *testing.T) {
 	deps := sessiontest.New(t).Deps()
-	ann, bob := sessiontest.Login(t, config(), deps, "ann", "phone"), sessiontest.Login(t, config(), deps, "bob", "phone")
+	ann, bob := sessiontest.Login(t, sessiontest.Config(), deps, "ann", "phone"), sessiontest.Login(t, sessiontest.Config(), deps, "bob", "phone")
 	in := deps.Registry.SignedIn(nil)
 	if len(in) != 2 {
 		t.Errorf("%v are signed in, want ann and bob", in)
@@ -468,7 +455,7 @@ func TestToldWhenToGoElsewhere(t *testing.T) {
 	var d *sessiontest.Device
 	const few, many = 200, 1000
 	for n := range many {
-		d = sessiontest.Login(t, config(), deps, "ann", fmt.Sprint(n))
+		d = sessiontest.Login(t, sessiontest.Config(), deps, "ann", fmt.Sprint(n))
 		if after := d.Answer(9_000_000).ReturnMS; (after > 0) != (n >= few) {
 			t.Fatalf("client %d is told %d ms", n+1, after)
 		}

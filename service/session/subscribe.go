@@ -14,7 +14,9 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/internal/backoff"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/retryafter"
 	"github.com/chatnode/chatnode/service/guest"
+	"github.com/chatnode/chatnode/service/queries"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -98,7 +100,7 @@ func (s *Session) subscribe(req *wire.SubscribeRequest) {
 	}
 	if !s.enqueueOpen(b, ref, from) {
 		s.closeSubscription(b)
-		s.refuse(ref, busy(s.cfg.SubscriptionsMax+s.cfg.RequestsMax, "subscriptions"))
+		s.refuse(ref, retryafter.Busy(s.cfg.SubscriptionsMax+s.cfg.RequestsMax, "subscriptions"))
 	}
 }
 
@@ -223,7 +225,7 @@ type firstRead struct {
 
 // readFirst reads the first page of a subscription. If it can, it reads the receipts with the same query.
 func (s *Session) readFirst(ctx context.Context, b *subscription, from chat.Seq) (first firstRead, err error) {
-	q := reads.Query{Conv: b.conv, User: ReaderOf(&s.who), Mode: reads.Latest, Limit: 1}
+	q := reads.Query{Conv: b.conv, User: queries.ReaderOf(&s.who), Mode: reads.Latest, Limit: 1}
 	if from > 0 && !b.live {
 		q.Mode, q.Seq, q.Limit, q.Bytes = reads.After, from-1, chat.PageEntriesMax, s.cfg.CatchUpBytes
 	}
@@ -321,7 +323,7 @@ func (b *subscription) removal(page *reads.Page) chat.Seq {
 			continue
 		}
 		for _, c := range e.Body.Changes {
-			if c.User == ReaderOf(&b.s.who) {
+			if c.User == queries.ReaderOf(&b.s.who) {
 				return e.Seq
 			}
 		}
@@ -369,7 +371,7 @@ func (s *Session) catchUp(b *subscription) {
 		return
 	}
 	q := reads.Query{
-		Conv: b.conv, User: ReaderOf(&s.who), Mode: reads.After, Seq: after,
+		Conv: b.conv, User: queries.ReaderOf(&s.who), Mode: reads.After, Seq: after,
 		Limit: chat.PageEntriesMax, Bytes: s.cfg.CatchUpBytes,
 	}
 	read := func(ctx context.Context) (reads.Page, error) { return router.Ask(ctx, s.deps.Backend, q) }

@@ -48,7 +48,7 @@ func subscribeFromAnywhere(t *testing.T, level fsm.Level) {
 	for i := range uint64(4) {
 		c.Say(t, "r", i, "before")
 	}
-	cfg, deps := config(), c.Deps()
+	cfg, deps := sessiontest.Config(), c.Deps()
 	tests := []struct {
 		name   string
 		device string
@@ -96,7 +96,7 @@ func subscribeFromAnywhere(t *testing.T, level fsm.Level) {
 func TestUnsubscribeAndAgain(t *testing.T) {
 	c := sessiontest.New(t)
 	c.Room(t, "r", "bob")
-	d := sessiontest.Login(t, config(), c.Deps(), "bob", "d")
+	d := sessiontest.Login(t, sessiontest.Config(), c.Deps(), "bob", "d")
 	d.Send(`{"type":"subscribe","ref":1,"conv":"r"}`)
 	d.Answer(1)
 	c.Say(t, "r", 1, "seen")
@@ -124,7 +124,7 @@ func TestSubscriptionLimit(t *testing.T) {
 	c := sessiontest.New(t)
 	c.Room(t, "r", "bob")
 	c.Room(t, "s", "bob")
-	cfg := config()
+	cfg := sessiontest.Config()
 	cfg.SubscriptionsMax = 1
 	d := sessiontest.Login(t, cfg, c.Deps(), "bob", "d")
 	d.Send(`[{"type":"subscribe","ref":1,"conv":"r"},{"type":"subscribe","ref":2,"conv":"s"},{"type":"subscribe","ref":3,"conv":"r"}]`)
@@ -145,7 +145,7 @@ func TestManySubscriptionsAtOnce(t *testing.T) {
 		c.Room(t, conv, "bob")
 		frame += fmt.Sprintf(`,{"type":"subscribe","ref":%d,"conv":%q,"from":1}`, 1+i, conv)
 	}
-	d := sessiontest.Login(t, config(), c.Deps(), "bob", "d")
+	d := sessiontest.Login(t, sessiontest.Config(), c.Deps(), "bob", "d")
 	d.Send("[" + frame[1:] + "]")
 	for i := range n {
 		if r := d.Answer(uint64(1 + i)); r.Type != wire.Subscribed {
@@ -162,7 +162,7 @@ func TestManySubscriptionsAtOnce(t *testing.T) {
 func TestRequestsAreBounded(t *testing.T) {
 	c := sessiontest.New(t)
 	c.Room(t, "r", "bob")
-	cfg := config()
+	cfg := sessiontest.Config()
 	cfg.RequestsMax, cfg.QueueBytesMax = 2, 1<<10
 	d := sessiontest.Login(t, cfg, c.Deps(), "bob", "d")
 	frame := ""
@@ -180,7 +180,7 @@ func TestRequestsAreBounded(t *testing.T) {
 func TestRemovalIsExact(t *testing.T) {
 	c := sessiontest.New(t)
 	c.Room(t, "r", "bob", "cas")
-	cfg, deps := config(), c.Deps()
+	cfg, deps := sessiontest.Config(), c.Deps()
 	live := sessiontest.Login(t, cfg, deps, "bob", "live")
 	slow := sessiontest.Login(t, cfg, deps, "bob", "slow")
 	stays := sessiontest.Login(t, cfg, deps, "cas", "d")
@@ -237,7 +237,7 @@ func noHeadAbove(t *testing.T, d *sessiontest.Device, most chat.Seq) {
 func TestHeadEndsAtTheRemoval(t *testing.T) {
 	c := sessiontest.New(t)
 	c.Room(t, "r", "bob")
-	cfg := config()
+	cfg := sessiontest.Config()
 	cfg.FrameBytes = 1 << 10
 	d := sessiontest.Login(t, cfg, c.Deps(), "bob", "d")
 	d.Send(`{"type":"subscribe","ref":1,"conv":"r"}`)
@@ -261,7 +261,7 @@ func TestNewcomerSeesFromJoining(t *testing.T) {
 	c.Must(t, conv.Create{Conv: "r", Kind: chat.Group, Policy: chat.FromJoin, Creator: "ann", Device: "d", ClientID: sessiontest.ID(1 << 40)})
 	c.Say(t, "r", 1, "before")
 	c.Members(t, "r", 2, chat.Writer, "bob") // 3
-	d := sessiontest.Login(t, config(), c.Deps(), "bob", "d")
+	d := sessiontest.Login(t, sessiontest.Config(), c.Deps(), "bob", "d")
 	d.Send(`{"type":"subscribe","ref":1,"conv":"r","from":1}`)
 	d.Answer(1)
 	c.Say(t, "r", 3, "after")
@@ -271,7 +271,7 @@ func TestNewcomerSeesFromJoining(t *testing.T) {
 func TestSlowReaderCatchesUpFromTheLog(t *testing.T) {
 	c := sessiontest.New(t)
 	c.Room(t, "r", "bob")
-	cfg := config()
+	cfg := sessiontest.Config()
 	d := sessiontest.Login(t, cfg, c.Deps(), "bob", "d")
 	d.Send(`{"type":"subscribe","ref":1,"conv":"r"}`)
 	d.Answer(1)
@@ -294,7 +294,7 @@ func TestSlowReaderCatchesUpFromTheLog(t *testing.T) {
 func TestCatchUpGoesOnWhenReadsFail(t *testing.T) {
 	c := sessiontest.New(t)
 	c.Room(t, "r", "bob")
-	d := sessiontest.Login(t, config(), c.Deps(), "bob", "d")
+	d := sessiontest.Login(t, sessiontest.Config(), c.Deps(), "bob", "d")
 	d.Send(`{"type":"subscribe","ref":1,"conv":"r"}`)
 	d.Answer(1)
 	d.Stall(true)
@@ -314,7 +314,7 @@ func TestCatchUpGoesOnWhenReadsFail(t *testing.T) {
 
 func TestClientThatDoesNotReadIsNotReadFrom(t *testing.T) {
 	c := sessiontest.New(t)
-	cfg := config()
+	cfg := sessiontest.Config()
 	cfg.QueueBytesMax = 1 << 10
 	d := sessiontest.Login(t, cfg, c.Deps(), "bob", "d")
 	d.Stall(true)
@@ -354,7 +354,7 @@ func subscribeDuringLoad(t *testing.T, seed uint64, conversations, every int) {
 	for _, conv := range convs {
 		c.Room(t, conv, "bob")
 	}
-	cfg, deps := config(), c.Deps()
+	cfg, deps := sessiontest.Config(), c.Deps()
 	cfg.CatchUpBytes, cfg.FrameBytes, cfg.QueueBytesMax = 2<<10, 1<<10, 8<<10
 	cfg.ReadWait = sessiontest.Wait // a busy machine is no fault
 	heads := map[chat.ConvID]chat.Seq{"r0": 1, "r1": 1, "r2": 1}

@@ -35,7 +35,7 @@ func TestSubscriptionRetriesAfterTheLeadersTimeout(t *testing.T) {
 	deps := b.Deps()
 	sessiontest.UseBackend(deps, b)
 	deps.Accesses = session.NewAccesses(b)
-	d := sessiontest.Login(t, config(), deps, "bob", "d")
+	d := sessiontest.Login(t, sessiontest.Config(), deps, "bob", "d")
 	b.pending.Store(true)
 	d.Send(`{"type":"subscribe","ref":1,"conv":"r","from":1}`)
 	if r := d.Answer(1); r.Type != wire.Subscribed || b.pending.Load() {
@@ -72,7 +72,7 @@ func TestSubscriptionWaitsOneRoundTripForTheStream(t *testing.T) {
 			deps.Tails = func(id chat.ConvID, live bool, moved func()) session.Tail {
 				return lateStream{c.Tails(id, live, moved), delay, &awaited}
 			}
-			d := sessiontest.Login(t, config(), deps, "bob", "d")
+			d := sessiontest.Login(t, sessiontest.Config(), deps, "bob", "d")
 			d.Send(`{"type":"subscribe","ref":1,"conv":"r","from":1}`)
 			if r := d.Answer(1); r.Type != wire.Subscribed || awaited.Load() != want {
 				t.Errorf("with the stream after %v, got %+v; waited for the stream: %t", delay, r, awaited.Load())

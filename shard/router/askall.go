@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/rtt"
 	"github.com/chatnode/chatnode/shard"
 )
 
@@ -13,6 +15,16 @@ import (
 type GroupReader interface {
 	Mapper
 	ReadEach(ctx context.Context, reads []GroupRead, wait time.Duration) error
+}
+
+// ClusterReader is what a service needs to read from the whole cluster. [Router] implements it.
+type ClusterReader interface {
+	Reader
+	GroupReader
+	// Level returns the cluster's feature level.
+	Level() fsm.Level
+	// RoundTrip returns the round-trip time to the nodes.
+	RoundTrip() *rtt.Estimate
 }
 
 // AskAll sends a query to every Raft group that stores users and conversations, and fails unless all of them respond. Each user and

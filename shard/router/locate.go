@@ -53,6 +53,22 @@ func ReadSome(ctx context.Context, r GroupReader, reads []GroupRead, wait time.D
 	return nil
 }
 
+// Through returns the reader for the Raft groups that [Located.Groups] names. If a list index has named them and none responds, the result
+// of ReadEach is partial and not an error.
+func (l *Located) Through(r ClusterReader) ClusterReader {
+	if l.Known {
+		return indexedReader{r}
+	}
+	return r
+}
+
+type indexedReader struct{ ClusterReader }
+
+// ReadEach implements [GroupReader].
+func (r indexedReader) ReadEach(ctx context.Context, reads []GroupRead, wait time.Duration) error {
+	return ReadSome(ctx, r.ClusterReader, reads, r.RoundTrip().Timeout(wait))
+}
+
 // Groups returns, in ascending order, the Raft groups that have the user's active conversations, and those with a dormant entry that
 // `wanted` accepts. If `wanted` is nil, it accepts all.
 func (l *Located) Groups(wanted func(*listindex.Entry) bool) []shard.GroupID {

@@ -45,3 +45,11 @@ func ToEach(groups []shard.GroupID, req []byte) []GroupRead {
 	}
 	return parts
 }
+
+// ClusterOf returns the cluster ID, or "" if the node does not know it yet.
+func ClusterOf(maps Mapper) string {
+	if m := maps.Map(); m != nil {
+		return m.Cluster
+	}
+	return ""
+}

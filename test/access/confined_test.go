@@ -14,7 +14,7 @@ import (
 	"github.com/chatnode/chatnode/client/backend"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/testkit/wait"
-	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/service/authz"
 )
 
 // What a confined token may do in a public channel whose members can invite. Compare listedChannels.
@@ -66,7 +66,7 @@ func TestConfinedTokens(t *testing.T) {
 	socket("", `"bye"`)
 	w.expect(401, "", "gil", "GET", "/v1/me", "")
 
-	if err := session.CheckCaller(fsm.Level6, &auth.Principal{User: "gil", Confined: true}); chat.CodeOf(err) != chat.Forbidden {
+	if err := authz.CheckCaller(fsm.Level6, &auth.Principal{User: "gil", Confined: true}); chat.CodeOf(err) != chat.Forbidden {
 		t.Errorf("a confined token at feature level 6: %v", err)
 	}
 }

@@ -58,7 +58,10 @@ var rows = []row{
 	{path: "service/files/gateway", rank: 31},
 	{path: "service/files/reconcile", rank: 31},
 	{path: "node/fileport", rank: 40},
-	{path: "service/session", rank: 32},
+	{path: "service/convlist", rank: 32},
+	{path: "service/queries", rank: 32},
+	{path: "service/writes", rank: 33},
+	{path: "service/session", rank: 34},
 	{path: "service/authz", rank: 30},
 	{path: "service/email", rank: 30},
 	{path: "service/fanout", rank: 30},
@@ -76,8 +79,8 @@ var rows = []row{
 	{path: "service/listindexer", rank: 32},
 	{path: "service/push", rank: 33},
 	{path: "service/channels", rank: 32},
-	{path: "service/incoming", rank: 33},
-	{path: "service/scheduler", rank: 33},
+	{path: "service/incoming", rank: 34},
+	{path: "service/scheduler", rank: 34},
 	{path: "service/account", rank: 34},
 	{path: "service/account/issuer", rank: 30},
 	{path: "service/account/factor", rank: 30},
@@ -150,6 +153,18 @@ func TestRows(t *testing.T) {
 				continue
 			}
 			checkImport(t, p.rel(), own, path)
+		}
+	}
+}
+
+// TestAPIAndFeaturesDoNotDependOnConnections follows the imports of the HTTP API and of every feature, none of which may lead to the package of
+// a connection. Ranks alone would allow that for the packages in higher layers.
+func TestAPIAndFeaturesDoNotDependOnConnections(t *testing.T) {
+	const connection = "service/session"
+	for _, p := range packages(t) {
+		independent := anyWithin(p.rel(), []string{"api", "service", "node/admin"}) && !within(p.rel(), connection)
+		if independent && slices.Contains(p.Deps, module+"/"+connection) {
+			t.Errorf("%s depends on %s: use service/writes, service/queries or service/convlist, or declare an interface that node fulfils", p.rel(), connection)
 		}
 	}
 }

@@ -23,6 +23,7 @@ type pkg struct {
 	Dir          string
 	Name         string
 	Imports      []string
+	Deps         []string // all direct and indirect imports
 	GoFiles      []string
 	TestGoFiles  []string
 	XTestGoFiles []string
@@ -38,7 +39,7 @@ func (p pkg) rel() string {
 
 // tree lists the module's packages once for all tests of this package.
 var tree = sync.OnceValues(func() ([]pkg, error) {
-	cmd := exec.Command("go", "list", "-tags=e2e", "-json=ImportPath,Dir,Name,Imports,GoFiles,TestGoFiles,XTestGoFiles", "./...")
+	cmd := exec.Command("go", "list", "-tags=e2e", "-json=ImportPath,Dir,Name,Imports,Deps,GoFiles,TestGoFiles,XTestGoFiles", "./...")
 	cmd.Dir = root()
 	var stderr bytes.Buffer
 	cmd.Stderr = &stderr

@@ -10,14 +10,14 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// TestNamedFunctionsExist checks that each function in the architecture page's table "The path of a message"
+// TestNamedFunctionsExist checks that each function in the architecture page's paths of a message and of a conversation list
 // is defined in the file that the table gives for it.
 func TestNamedFunctionsExist(t *testing.T) {
 	const page = "docs/internals/architecture.md"
 	row := regexp.MustCompile("(?m)^\\| \\d+ \\| `(\\w+)` \\| \\[([^\\]]+)\\]")
 	steps := row.FindAllStringSubmatch(read(t, page), -1)
-	if len(steps) != 12 {
-		t.Errorf("%s follows a message through %d functions, want 12", page, len(steps))
+	if len(steps) != 2*12 {
+		t.Errorf("%s follows a message and a conversation list through %d functions, want 12 each", page, len(steps))
 	}
 	for _, m := range steps {
 		if !regexp.MustCompile(`(?m)^func (\([^)]*\) )?` + m[1] + `\(`).MatchString(read(t, m[2])) {

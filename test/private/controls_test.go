@@ -40,7 +40,7 @@ var controls = []struct{ name, test, file, has, gets string }{
 	{"a short log is a wrong one", "TestLiars/the_service_holds", "sealed/convrules.go", "it.Number > logs(it.User).Number()", "HAS && !OFF"},
 	{"anybody edits", "TestLiars/a_member_edits", "client/privateread.go", "writer != e.Sender", "HAS && !OFF"},
 	{"any gap has expired", "TestLiars/the_service_says", "client/privategaps.go", "case !expired", "HAS && !OFF"},
-	{"the node takes any state", "TestLiars/a_member_names", "service/session/pins.go", "if !l.has(pin)", "HAS && !OFF"},
+	{"the node takes any state", "TestLiars/a_member_names", "service/writes/pins.go", "if !l.has(pin)", "HAS && !OFF"},
 }
 
 // TestControls always checks that each control still fits the source. With CHATNODE_SLOW=1 it builds and runs them.

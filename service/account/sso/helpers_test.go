@@ -27,7 +27,6 @@ import (
 	"github.com/chatnode/chatnode/service/account/accounttest"
 	"github.com/chatnode/chatnode/service/account/sso"
 	"github.com/chatnode/chatnode/service/account/sso/ssotest"
-	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/shard"
 )
 
@@ -88,7 +87,7 @@ func newOffice(t *testing.T, providers ...sso.Provider) *office {
 		}, providers)
 		var err error
 		servers[i], err = api.New(api.DefaultConfig(), api.Deps{
-			Backend: noConversations{}, Registry: session.NewRegistry(), Accounts: o.accounts, SSO: o.nodes[i], Now: time.Now, Logger: log,
+			Backend: noConversations{}, Accounts: o.accounts, SSO: o.nodes[i], Now: time.Now, Logger: log,
 			Origins: origin.NewGuard(origin.Rules{}, false, log),
 		})
 		if err != nil {
@@ -303,6 +302,6 @@ func (o *office) giveBack(u chat.UserID, l user.Link) {
 }
 
 // noConversations is the backend of servers that only sign people in.
-type noConversations struct{ session.Backend }
+type noConversations struct{ api.Backend }
 
 func (noConversations) Map() *shard.Map { return nil }

@@ -3,6 +3,7 @@ package sessiontest
 import (
 	"fmt"
 	"log/slog"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -12,6 +13,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/testkit/conform"
 	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/service/writes"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -26,18 +28,26 @@ func Verify(token string) (auth.Principal, error) {
 	return auth.Principal{User: chat.UserID(token), Expires: time.Now().Add(time.Hour)}, nil
 }
 
+// Config returns the limits of a session in a test.
+func Config() *session.Config {
+	c := session.DefaultConfig()
+	c.RetryWait = time.Millisecond
+	c.ReadWait = Wait / 2 // a busy machine is no fault, and a test can still wait for a timeout
+	return &c
+}
+
 // Deps returns the dependencies for a session on this cluster.
 func (c *Cluster) Deps() *session.Deps {
 	return &session.Deps{
-		Backend: c, Marks: session.NewMarks(c), Accesses: session.NewAccesses(c), Follow: c.Follows.OpenAfter, Tails: c.Tails,
-		Verify: Verify, Registry: session.NewRegistry(), Sender: session.NewSender(session.SenderDeps{Backend: c}),
+		Backend: c, Marks: writes.NewMarks(c), Accesses: session.NewAccesses(c), Follow: c.Follows.OpenAfter, Tails: c.Tails,
+		Verify: Verify, Registry: session.NewRegistry(), Sender: writes.NewSender(writes.SenderDeps{Backend: c}),
 		Node: "n1", Logger: slog.New(slog.DiscardHandler),
 	}
 }
 
 // UseBackend replaces the backend for both the reads and the sends of the sessions that use deps.
 func UseBackend(deps *session.Deps, b session.Backend) {
-	deps.Backend, deps.Sender = b, session.NewSender(session.SenderDeps{Backend: b})
+	deps.Backend, deps.Sender = b, writes.NewSender(writes.SenderDeps{Backend: b})
 }
 
 // Device is a session with a fake transport that the test controls.
@@ -249,4 +259,17 @@ func (d *Device) Got() []wire.Reply {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return append([]wire.Reply(nil), d.got...)
+}
+
+// DeliveredEntry waits until the device has received the entry seq, in a subscription or a history page.
+func (d *Device) DeliveredEntry(id chat.ConvID, seq chat.Seq) (found chat.Entry) {
+	d.Find(fmt.Sprint("entry ", seq), func(r *wire.Reply) bool {
+		at := slices.IndexFunc(r.Entries, func(e chat.Entry) bool { return e.Seq == seq })
+		if at >= 0 {
+			found = r.Entries[at]
+		}
+		return at >= 0
+	})
+	found.Conv = id
+	return found
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
@@ -25,19 +26,11 @@ func Map(tb testing.TB) *shard.Map {
 	return m
 }
 
-// view combines the stored rows with the index of the last applied log entry.
-type view struct {
-	fsm.Reader
-	index uint64
-}
-
-func (v view) Index() uint64 { return v.index }
-
 // AnswerEach executes the queries in `parts` against `rows`.
 func AnswerEach(rows fsm.Reader, index uint64, parts []router.GroupRead) (err error) {
 	for i := range parts {
 		q := &parts[i]
-		if q.Answer, err = answer(view{rows, index}, q.Request); err != nil {
+		if q.Answer, err = answer(fsmtest.View{Reader: rows, Applied: index}, q.Request); err != nil {
 			return err
 		}
 		q.Answered = true

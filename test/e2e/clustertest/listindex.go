@@ -20,7 +20,7 @@ func (c *Cluster) EnableListIndex() {
 }
 
 // WaitListIndex waits until a process answers conversation lists from a complete list index. The sync token of an empty list then has a
-// position in the index, and none in a Raft group, because no group was asked. service/session/feedtoken.go defines the encoding.
+// position in the index, and none in a Raft group, because no group was asked. service/convlist/token.go defines the encoding.
 func (c *Cluster) WaitListIndex(tb testing.TB, via *Node) {
 	tb.Helper()
 	const headBytes, indexPosition = 5, shard.Slots + 1

@@ -1,0 +1,23 @@
+package convlist
+
+import (
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/clustertime"
+	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/shard/router"
+)
+
+// Backend reads from the cluster. A node's router implements it. All methods are safe for concurrent use.
+type Backend interface {
+	router.ClusterReader
+	// Handovers returns the slot moves between the maps of two epochs; see [router.Router.Handovers].
+	Handovers(from, to uint64) (all []router.Handover, complete bool)
+	// Clock returns the cluster time of this node or front-end.
+	Clock() *clustertime.Clock
+}
+
+// Follow watches a user's conversation list until the returned function `stop` is called. It calls the callback `moved` once
+// immediately, and again whenever the list may have changed in a Raft group. If the callback receives [shard.Meta], the list may have
+// changed in any group. The callback must not block.
+// The argument `seq` is as for [fanout.Follows.OpenAfter].
+type Follow func(user chat.UserID, seq uint64, moved func(shard.GroupID)) (stop func())

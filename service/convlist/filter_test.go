@@ -1,0 +1,136 @@
+package convlist_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv"
+	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/service/session/sessiontest"
+	"github.com/chatnode/chatnode/wire"
+)
+
+const openTicket chat.Data = `{"status":"open"}`
+
+func TestFilteredListsOfOneConnection(t *testing.T) {
+	t.Parallel()
+	in := newInbox(t, fsm.Level7)
+	in.setRole(chat.Writer)
+	d := sessiontest.Login(t, sessiontest.Config(), in.Deps(), "bob", "desk")
+	d.Send(`{"type":"feed","ref":1,"list":1,"filter":{"unread":true}}`)
+	d.Send(`{"type":"feed","ref":2,"list":2,"filter":{"data":{"status":"open"}},"last":true}`)
+	d.Send(`{"type":"feed","ref":3,"filter":{"kind":"group"}}`)
+	d.Send(`{"type":"feed","ref":4,"list":4,"filter":{"convs":["a"]}}`)
+	d.Send(`{"type":"feed","ref":5,"list":4,"close":true}`)
+	d.Send(`{"type":"feed","ref":6,"list":6,"filter":{"kind":"channel"}}`)
+	for i, want := range []int{0, 0, 1, 1, 0, 0} {
+		if r := d.Answer(uint64(i + 1)); r.Type == wire.Error || len(r.Feed.Rows) != want {
+			t.Fatalf("response %d is %+v, want %d rows", i+1, r, want)
+		}
+	}
+	await := func(list uint64, excluded bool) {
+		t.Helper()
+		d.Find(fmt.Sprint("list ", list, ", excluded: ", excluded), func(r *wire.Reply) bool {
+			row := rowOfA(r.Feed)
+			return r.Feed.List == list && row.Conv != "" && row.Excluded == excluded && (row.Kind == 0) == excluded
+		})
+	}
+	seq := in.say("hello")
+	await(1, false)
+	in.Must(t, conv.Marks{Conv: "a", Items: []conv.MarkItem{{Conv: "a", User: "bob", Read: seq}}})
+	await(1, true)
+	in.alter(conv.Options{Data: openTicket})
+	await(2, false)
+	in.setRole(chat.NoRole)
+	await(2, true)
+	pushes := make(map[uint64]int)
+	for _, r := range d.Got() {
+		if r.Type == wire.FeedType && r.Ref == 0 {
+			pushes[r.Feed.List]++
+		}
+	}
+	if len(pushes) != 2 || pushes[2] != 2 {
+		t.Errorf("the updates by list are %v, want some for list 1 and two for list 2", pushes)
+	}
+}
+
+func TestUnreadFilterIncludesFollowedThreads(t *testing.T) {
+	t.Parallel()
+	in := newInbox(t, fsm.Level7)
+	in.setRole(chat.Writer)
+	root := in.Must(t, conv.Append{Conv: "a", Sender: "bob", Device: "d", ClientID: in.id(), Text: "question"}).Seq
+	in.post(conv.Append{Text: "answer", Target: root, ThreadOnly: true})
+	if _, row := in.read(wire.FeedRequest{Filter: &wire.FeedFilter{Unread: true}}); row.Threads != 1 || row.Unread != 0 {
+		t.Errorf("the row is %+v, want only an unread thread", row)
+	}
+}
+
+func TestInvalidFilters(t *testing.T) {
+	t.Parallel()
+	in, ref := newInbox(t, fsm.Level6), uint64(1)
+	ask := func(fields, want string) {
+		t.Helper()
+		ref++
+		in.live.Send(fmt.Sprintf(`{"type":"feed","ref":%d,%s}`, ref, fields))
+		if r := in.live.Answer(ref); !strings.Contains(r.Message, want) || (r.Type == wire.Error) != (want != "") {
+			t.Errorf("%s: got %q, want %q", fields, r.Message, want)
+		}
+	}
+	ask(`"filter":{"unread":true}`, "level 7")
+	in.Do(t, fsm.RaiseLevel{To: fsm.Level7})
+	ask(`"filter":{"status":"open"}`, `unknown field "status"`)
+	ask(`"filter":{"kind":"ticket"}`, "direct, group or channel")
+	ask(`"filter":{"data":{"listing":{"id":17}}}`, "level 8")
+	ask(`"filter":{"data":{"status":{"$ne":"open"}}}`, "operators such as $ne are not supported")
+	ask(`"filter":{"data":{"status":[{"$ne":"open"}]}}`, "string, number, boolean or null")
+	ask(`"filter":{"data":{"status":[]}}`, "non-empty list")
+	ask(`"filter":{"convs":[]}`, "1 to 100")
+	ask(`"filter":{"convs":[`+strings.Repeat(`"a",`, wire.FeedConvsMax)+`"a"]}`, "100")
+	ask(`"filter":{"data":{"a":"`+strings.Repeat("x", wire.FeedDataBytesMax)+`"}}`, "1024 bytes")
+	ask(`"list":1`, "requires a filter")
+	ask(`"close":true`, "number of a list")
+	for i := range wire.FeedListsMax {
+		ask(fmt.Sprintf(`"filter":{},"list":%d`, i+1), "")
+	}
+	ask(`"filter":{},"list":99`, "at most 16")
+	ask(`"filter":{"unread":true},"list":1`, "")
+	ask(`"close":true,"list":1`, "")
+	ask(`"filter":{},"list":99`, "")
+}
+
+func TestFilterFindsFewAmongThousands(t *testing.T) {
+	t.Parallel()
+	in := newInbox(t, fsm.Level7)
+	in.live.Close()
+	in.setRole(chat.Writer)
+	in.alter(conv.Options{Data: openTicket})
+	in.say("hello")
+	for i := range reads.FilterReadsMax + 10 {
+		in.Room(t, chat.ConvID(fmt.Sprint(i)), "bob")
+	}
+	all := func(req wire.FeedRequest) (list []wire.FeedRow, token string, pages int) {
+		for ; pages == 0 || req.Place != ""; pages++ {
+			f, _ := in.read(req)
+			list, token, req.Place = append(list, f.Rows...), token+f.Token, f.Before
+		}
+		return list, token, pages
+	}
+	filter := &wire.FeedFilter{Data: openTicket}
+	list, token, pages := all(wire.FeedRequest{Filter: filter, Last: true})
+	if len(list) != 1 || list[0].Data != openTicket || pages != 2 {
+		t.Fatalf("%d pages have %+v, want one row on two pages", pages, list)
+	}
+	if list, _, _ = all(wire.FeedRequest{Filter: &wire.FeedFilter{Unread: true}, Last: true, Token: token}); len(list) != 1 {
+		t.Errorf("the sync token of another filter gives %d rows, want the whole result", len(list))
+	}
+	in.Must(t, conv.SetMark{Conv: chat.DirectID("ann", "bob"), User: "bob", Device: "d", Mask: rows.Blocks, Flags: rows.Blocks})
+	list, _, _ = all(wire.FeedRequest{Filter: filter, Last: true, Token: token})
+	if len(list) > 3 || !slices.ContainsFunc(list, func(r wire.FeedRow) bool { return r.Last != nil && r.Last.Blocked }) {
+		t.Errorf("a block sends %d rows, want the matching one without its text, and at most two excluded ones", len(list))
+	}
+}

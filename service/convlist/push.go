@@ -1,0 +1,177 @@
+package convlist
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/chatnode/chatnode/internal/sabotage"
+	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/wire"
+)
+
+// feedPause is the minimum interval between two reads of a conversation list that keeps changing. If a Raft group does not
+// respond, the read is retried with exponential backoff from feedRetry to feedRetryMax.
+const (
+	feedPause    = 100 * time.Millisecond
+	feedRetry    = time.Second
+	feedRetryMax = 30 * time.Second
+)
+
+// feedPush is the state for pushing changes of the conversation list to a client that has requested the list once.
+type feedPush struct {
+	opener    *wire.FeedRequest // the request that opened a filtered list; nil for the whole list
+	following bool
+	stopped   bool
+	last      bool            // a request has asked for last messages, so all later updates have them
+	stop      func()          // stops watching; nil until watching has started
+	token     string          // the sync token of the state that the client has
+	reading   bool            // a read, or the pause after it, is in progress
+	moved     []shard.GroupID // the groups that changed since the last read started; [shard.Meta] means all
+	unread    unreadSums      // once the client follows the list, accessed only by the goroutine that reads
+	retry     time.Duration
+	timer     *time.Timer // fires the next retry
+}
+
+// Fetch reads a conversation list for the client, as the function [Fetch] does. Until the client follows the list, it keeps the unread
+// counts of a complete response, so that following does not have to read all Raft groups again.
+func (l *Live) Fetch(ctx context.Context, req *wire.FeedRequest) (*wire.Reply, error) {
+	p := l.pushOf(req)
+	if p == nil {
+		return Fetch(ctx, l.deps.Backend, l.deps.Who, req)
+	}
+	if req.Last {
+		l.mu.Lock()
+		p.last = true
+		l.mu.Unlock()
+	}
+	var sums unreadSums
+	rep, err := fetch(ctx, l.deps.Backend, l.deps.Who, req, &sums)
+	if err != nil {
+		return nil, err
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if f := &rep.Feed; !f.Partial && f.Token != "" && !p.following {
+		p.token, p.unread = f.Token, sums
+	}
+	return rep, nil
+}
+
+// Follow starts to push the changes to the conversation list that were made after the response with the given sync token. Later
+// responses do not advance the token, because they may cover only one page, or may be handled by a different part of the client than the
+// pushed changes.
+func (l *Live) Follow(req *wire.FeedRequest, token string) {
+	p := l.pushOf(req)
+	if p == nil || token == "" { // only a first page has a token
+		return
+	}
+	l.mu.Lock()
+	first := !p.following && !p.stopped
+	complete := p.token == token // the unread counts belong to this response
+	if first && !complete {
+		p.token, p.unread = token, unreadSums{}
+	}
+	p.following = true
+	var seq uint64
+	if first {
+		seq = p.unread.indexed
+	}
+	l.mu.Unlock()
+	if !first {
+		return
+	}
+	stop := l.deps.Follow(l.deps.Who.User, seq, func(g shard.GroupID) { l.feedMoved(p, g) })
+	l.mu.Lock()
+	over := p.stopped
+	if !over {
+		p.stop = stop
+	}
+	l.mu.Unlock()
+	if over {
+		stop()
+	} else if !complete {
+		l.feedMoved(p, shard.Meta)
+	}
+}
+
+// stopFeed ends the updates of a list.
+func (l *Live) stopFeed(p *feedPush) {
+	l.mu.Lock()
+	stop := p.stop
+	p.stop, p.stopped = nil, true
+	l.mu.Unlock()
+	if stop != nil {
+		stop()
+	}
+}
+
+// feedMoved schedules a read of the conversation list's changes in a Raft group, either now or after the current pause.
+func (l *Live) feedMoved(p *feedPush, g shard.GroupID) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if !slices.Contains(p.moved, g) {
+		p.moved = append(p.moved, g)
+	}
+	if !p.reading && !p.stopped {
+		p.reading = l.deps.Client.Schedule(func() { l.pushFeed(p) })
+	}
+}
+
+func (l *Live) pushFeed(p *feedPush) {
+	l.mu.Lock()
+	if p.stopped {
+		l.mu.Unlock()
+		return
+	}
+	req := wire.FeedRequest{Token: p.token, Limit: wire.FeedRowsMax, Sealed: l.deps.Sealed, Last: p.last}
+	if p.opener != nil {
+		req.Filter, req.List = p.opener.Filter, p.opener.List
+	}
+	groups := p.moved
+	p.moved = nil
+	l.mu.Unlock()
+	// A read waits until some group responds. If the changed groups have lost their leaders, the other groups' changes must not wait long.
+	wait := min(l.deps.ReadWait, l.deps.Backend.RoundTrip().Timeout(feedRetry))
+	if slices.Contains(groups, shard.Meta) {
+		p.unread, wait = unreadSums{}, l.deps.ReadWait
+	}
+	ctx, cancel := context.WithTimeout(l.ctx, wait)
+	defer cancel()
+	f, err := readFeed(ctx, l.deps.Backend, l.deps.Who.User, &req, groups, &p.unread)
+	l.mu.Lock()
+	if p.timer != nil {
+		p.timer.Stop()
+	}
+	if err != nil || f.Partial {
+		p.unread = unreadSums{} // makes the next read cover all groups, whichever one triggers it
+		p.retry = min(max(2*p.retry, feedRetry), feedRetryMax)
+		p.timer = time.AfterFunc(p.retry, func() { l.feedMoved(p, shard.Meta) })
+	} else {
+		p.retry = 0
+	}
+	if req.Last != p.last { // these rows would remove the last messages that the client has received in the meantime
+		p.moved = append(p.moved, shard.Meta)
+	} else if err == nil {
+		p.token = f.Token
+		if sabotage.FeedEarly() {
+			for i := range f.Rows {
+				f.Rows[i].Head++
+				f.Rows[i].MsgNo++
+			}
+		}
+		if len(f.Rows) > 0 && !p.stopped {
+			l.deps.Client.Push(f)
+		}
+	}
+	l.mu.Unlock()
+	time.AfterFunc(feedPause+l.deps.CPU.Delay(), func() {
+		l.mu.Lock()
+		p.reading = false
+		again := p.moved
+		l.mu.Unlock()
+		if len(again) > 0 {
+			l.feedMoved(p, again[0])
+		}
+	})
+}

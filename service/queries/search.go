@@ -1,0 +1,76 @@
+package queries
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/chatnode/chatnode/auth"
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/searchquery"
+	"github.com/chatnode/chatnode/service/search"
+	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/shard/router"
+	"github.com/chatnode/chatnode/wire"
+)
+
+// searchHits is the default number of results per page.
+const searchHits = 20
+
+// SearchQuery converts a search request to a query. Prefixes are ignored below feature level 3, and word forms below level 5. Any Raft
+// group may then be led by a node that lacks them, and all groups must apply the same rules to one page. An operator that such a node lacks
+// is an error, because ignoring it would return wrong results.
+func SearchQuery(req *wire.SearchRequest, who *auth.Principal, level fsm.Level) (search.Query, error) {
+	q := search.Query{Mentions: req.Mentioned, User: who.User, Conv: req.Conv, Limit: int(req.Limit), Joined: who.Guest}
+	if req.Conv != "" && !req.Mentioned {
+		q.User = ReaderOf(who)
+	}
+	zone, err := search.ParseZone(req.Zone)
+	if err != nil || req.Mentioned {
+		return q, err
+	}
+	if q.Public = req.Public && req.Conv == "" && !who.Guest; q.Public && level < fsm.Level7 {
+		return q, level.Require(fsm.Level7, "search", "searching all public channels")
+	}
+	o := searchquery.Options{Zone: zone, Prefix: req.Prefix && level >= fsm.Level3, Operators: req.Operators, Self: who.User}
+	if level >= fsm.Level5 {
+		o.Languages = req.Languages
+	}
+	if q.Terms, err = searchquery.Parse(req.Text, o); err != nil || level >= fsm.Level5 {
+		return q, err
+	}
+	if len(q.Conditions) > 0 {
+		return q, level.Require(fsm.Level5, "search", "searching with in:, has: or -word")
+	}
+	q.Self = ""
+	return q, nil
+}
+
+func inPrivate(c searchquery.Condition) bool {
+	return c.Kind == searchquery.In && !c.Exclude && chat.IsPrivate(chat.ConvID(c.Text))
+}
+
+// Search returns the most recent matching messages that the user may read, in the query's conversation or in all conversations. The
+// argument `place` is the cursor from the previous page, or "" for the first page.
+func Search(ctx context.Context, b Backend, q search.Query, place string) (wire.Found, error) {
+	if chat.IsPrivate(q.Conv) && !q.Mentions || slices.ContainsFunc(q.Conditions, inPrivate) {
+		return wire.Found{}, chat.E("search", chat.Forbidden,
+			"the server cannot search an end-to-end encrypted conversation; search it on the device with an SDK", nil)
+	}
+	var err error
+	if q.Behind, err = search.ParsePlace(place); err != nil {
+		return wire.Found{}, err
+	}
+	q.Limit = cmp.Or(q.Limit, searchHits)
+	return router.WithStableMap(b, func(m *shard.Map) (wire.Found, error) {
+		if q.Conv != "" {
+			return searchGroups(ctx, b, q, []shard.GroupID{m.GroupOfKey(string(q.Conv))})
+		}
+		if q.Public {
+			return searchGroups(ctx, b, q, m.Holders())
+		}
+		at := router.Locate(ctx, b, m, q.User)
+		return searchGroups(ctx, at.Through(b), q, at.Groups(nil))
+	})
+}

@@ -1,0 +1,175 @@
+package writes
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv"
+	"github.com/chatnode/chatnode/internal/retryafter"
+	"github.com/chatnode/chatnode/service/presence"
+	"github.com/chatnode/chatnode/service/queries"
+	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/wire"
+)
+
+const (
+	marksEvery   = time.Second      // the minimum interval between two batches for one Raft group
+	marksWait    = 10 * time.Second // the timeout for proposing a batch
+	markItemsMax = 2000             // the maximum number of pending updates per Raft group
+)
+
+// Marks batches the read position updates of all users on a node. It proposes at most one batch per Raft group per second.
+type Marks struct {
+	// Presence determines whose delivery receipts other users may see. If it is nil, all are visible. Set it before the first call
+	// to Write.
+	Presence *presence.Tracker
+
+	backend Backend
+
+	mu     sync.Mutex // guards groups and their batches
+	groups map[shard.GroupID]*markBatch
+}
+
+// markBatch collects the updates for the next command to one Raft group.
+type markBatch struct {
+	items   map[markKey]conv.MarkItem
+	done    []func(error)
+	sent    time.Time // when the last batch was proposed
+	planned bool      // whether the next batch is scheduled
+}
+
+type markKey struct {
+	conv chat.ConvID
+	user chat.UserID
+}
+
+// NewMarks returns a Marks. The WebSocket and HTTP APIs of a node share one.
+func NewMarks(b Backend) *Marks {
+	return &Marks{backend: b, groups: make(map[shard.GroupID]*markBatch)}
+}
+
+// Write stores a user's read positions, and calls the callback `done` from any goroutine when all of them are committed. It may modify the
+// slice `marks`.
+func (w *Marks) Write(user chat.UserID, marks []wire.Mark, done func(error)) {
+	if !slices.ContainsFunc(marks, tellsDelivery) || w.Presence.Public(user) {
+		w.write(user, marks, done)
+		return
+	}
+	go func() { // the goroutines are bounded, because the caller counts the request until `done` is called
+		ctx, cancel := context.WithTimeout(context.Background(), w.backend.RoundTrip().Timeout(marksEvery))
+		defer cancel()
+		var lookups errgroup.Group
+		lookups.SetLimit(w.backend.RoundTrip().Overlap())
+		for i, k := range marks {
+			lookups.Go(func() error {
+				if tellsDelivery(k) && !w.Presence.Shows(ctx, user, chat.DirectPeer(k.Conv, user), queries.Knows(w.backend)) {
+					marks[i].Delivered = 0
+				}
+				return nil
+			})
+		}
+		_ = lookups.Wait() // no lookup returns an error
+		w.write(user, marks, done)
+	}()
+}
+
+// tellsDelivery reports whether a read position update acknowledges the delivery of messages that are still unread. Such an acknowledgement
+// would reveal that the device is online.
+func tellsDelivery(k wire.Mark) bool { return k.Delivered > k.Read }
+
+func (w *Marks) write(user chat.UserID, marks []wire.Mark, done func(error)) {
+	m := w.backend.Map()
+	if m == nil {
+		done(queries.ErrNoMap)
+		return
+	}
+	parts := make(map[shard.GroupID][]wire.Mark)
+	for _, k := range marks {
+		g := m.GroupOfKey(string(k.Conv))
+		parts[g] = append(parts[g], k)
+	}
+	done = afterAll(len(parts), done)
+	for g, part := range parts {
+		if !w.add(g, user, part, done) {
+			done(retryafter.Busy(markItemsMax, "read position updates per Raft group"))
+		}
+	}
+}
+
+// afterAll returns a function that must be called n times. On the last call, it calls the callback `done` with the first error that it
+// received.
+func afterAll(n int, done func(error)) func(error) {
+	var mu sync.Mutex
+	var first error
+	return func(err error) {
+		mu.Lock()
+		if first == nil {
+			first = err
+		}
+		n--
+		last, err := n == 0, first
+		mu.Unlock()
+		if last {
+			done(err)
+		}
+	}
+}
+
+func (w *Marks) add(g shard.GroupID, user chat.UserID, marks []wire.Mark, done func(error)) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	b := w.groups[g]
+	if b == nil {
+		b = &markBatch{items: make(map[markKey]conv.MarkItem)}
+		w.groups[g] = b
+	}
+	if len(b.items)+len(marks) > markItemsMax || len(b.done) >= markItemsMax {
+		return false
+	}
+	for _, k := range marks {
+		key := markKey{k.Conv, user}
+		was := b.items[key]
+		if k.Read < was.Read { // the highest read position determines whether the update is private
+			k.Private = was.Private
+		}
+		b.items[key] = conv.MarkItem{
+			Conv: key.conv, User: user, Read: max(was.Read, k.Read), Delivered: max(was.Delivered, k.Delivered), Private: k.Private,
+		}
+	}
+	b.done = append(b.done, done)
+	if !b.planned {
+		b.planned = true
+		time.AfterFunc(marksEvery-time.Since(b.sent), func() { w.send(b) })
+	}
+	return true
+}
+
+// send proposes the updates that a batch has collected.
+func (w *Marks) send(b *markBatch) {
+	w.mu.Lock()
+	items := slices.Collect(maps.Values(b.items))
+	done := b.done
+	clear(b.items)
+	b.done, b.sent, b.planned = nil, time.Now(), false
+	w.mu.Unlock()
+	parts := slices.Collect(slices.Chunk(items, conv.MarkItemsMax))
+	answered := afterAll(len(parts), func(err error) {
+		for _, f := range done {
+			f(err)
+		}
+	})
+	for _, part := range parts {
+		c := conv.Marks{Conv: part[0].Conv, Items: part}
+		w.backend.Propose(c.Conv, fsm.Encode(nil, c), time.Now().Add(marksWait), func(r fsm.Result, err error) {
+			answered(cmp.Or(err, r.Err("mark")))
+		})
+	}
+}
