@@ -12,12 +12,7 @@ import (
 
 // A conversation list with last messages hides the content of blocked users' messages. A block is stored in a different conversation than
 // the message, so it does not raise the version of the affected rows. The sync token therefore has a digest of the blocked users, and all
-// rows are sent again if it differs. The digest takes the position of [shard.Meta], which has no conversations. A token that was issued
-// without last messages has 0 or 1 there.
-const (
-	digestUnknown = 2 // a Raft group did not respond, so its blocks may not have been applied
-	digestLeast   = 3
-)
+// rows are sent again if it differs.
 
 // blockedUsers is the set of users whom a user has blocked.
 type blockedUsers map[chat.UserID]bool

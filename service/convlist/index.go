@@ -12,7 +12,7 @@ import (
 
 // askIndexed reads a whole list from the Raft groups that can contribute to it, and takes the other groups' unread counts from the index.
 func (r *feedRead) askIndexed(ctx context.Context, b router.ClusterReader, at *router.Located, q reads.FeedQuery) error {
-	since, first := r.known[indexPosition], len(r.known) == 0
+	since, first := r.known.listIndex, r.known.isEmpty()
 	if since > at.Seq || q.Resend { // the index is from a former leader, or unchanged rows are needed too
 		since = 0
 	}
@@ -58,9 +58,9 @@ func (r *feedRead) askIndexed(ctx context.Context, b router.ClusterReader, at *r
 // of the user's rows.
 func (r *feedRead) trim(asked []shard.GroupID) {
 	const positionsKept = 64
-	for g := range r.known {
-		if len(r.known) > positionsKept && g != shard.Meta && g != indexPosition && !slices.Contains(asked, g) {
-			delete(r.known, g)
+	for g := range r.known.groups {
+		if r.known.pairs() > positionsKept && !slices.Contains(asked, g) {
+			delete(r.known.groups, g)
 		}
 	}
 }

@@ -17,10 +17,10 @@ import (
 )
 
 func TestSyncTokenFitsLargestCluster(t *testing.T) {
-	p := feedPosition{shard.Meta: math.MaxUint64, indexPosition: math.MaxUint64}
+	p := feedPosition{groups: groupIndexes{}, listIndex: math.MaxUint64, details: blocksKnown, blocksDigest: math.MaxUint64}
 	for g := range shard.GroupID(shard.GroupsMax) {
 		if g >= 127 { // only the groups whose numbers take two bytes
-			p[g+1] = math.MaxUint64
+			p.groups[g+1] = math.MaxUint64
 		}
 	}
 	token := p.token("c")
@@ -28,8 +28,9 @@ func TestSyncTokenFitsLargestCluster(t *testing.T) {
 		t.Errorf("the token has %d bytes, want at most %d", len(token), wire.TokenBytesMax)
 	}
 	got := parseFeedToken(token, "c")
-	if got[shard.Meta] != math.MaxUint64 || got[indexPosition] != math.MaxUint64 || got.after(128) != math.MaxUint64 || got.after(shard.GroupsMax) != 1 {
-		t.Errorf("the token, with %d positions, must keep the digest and the list index, and have an omitted group send all rows", len(got))
+	keepsBoth := got.blocksDigest == math.MaxUint64 && got.listIndex == math.MaxUint64
+	if !keepsBoth || got.after(128) != math.MaxUint64 || got.after(shard.GroupsMax) != 1 {
+		t.Errorf("the token, with %d positions, must keep the digest and the list index, and have an omitted group send all rows", got.pairs())
 	}
 }
 
@@ -60,7 +61,7 @@ func TestDiscardedReadDoesNotAdvanceIndexPosition(t *testing.T) {
 		t.Fatal(err)
 	}
 	for responses, want := range map[int]uint64{1: 0, 2: 5} {
-		r := feedRead{known: feedPosition{shard.Meta: 77, indexPosition: 3}, left: new(unreadSums)}
+		r := feedRead{known: feedPosition{listIndex: 3, details: blocksKnown, blocksDigest: 77}, left: new(unreadSums)}
 		err := r.gather(t.Context(), &fadingGroup{responses: responses}, m, nil, reads.FeedQuery{User: "ann", Limit: 10, Details: true})
 		if err != nil || r.indexed != want {
 			t.Errorf("with %d responses, the position is %d (%v), want %d", responses, r.indexed, err, want)

@@ -116,7 +116,7 @@ func (a groupFeeds) ask(
 		if err != nil {
 			return nil, chat.E("feed", chat.Internal, "cannot load the conversation list: cannot decode the response from a Raft group", err)
 		}
-		if f.Index >= bounds.known[p.Group] { // an older log index comes from a former leader
+		if f.Index >= bounds.known.groups[p.Group] { // an older log index comes from a former leader
 			a[p.Group] = f
 		}
 	}
@@ -142,7 +142,7 @@ func (a groupFeeds) countUpTo(end reads.FeedPlace) (n int) {
 
 // merge combines the most recent rows of all Raft groups into one page of the conversation list. It advances the positions in `known` to
 // the log indexes of the responses.
-func (a groupFeeds) merge(known feedPosition, limit int, left unread, nowMS int64) (out wire.Feed) {
+func (a groupFeeds) merge(known groupIndexes, limit int, left unread, nowMS int64) (out wire.Feed) {
 	// End the page at the earliest point where a group has more rows. Otherwise the next page would skip those rows.
 	end, more := reads.FeedPlace{TimeMS: math.MinInt64}, false
 	for g, f := range a {

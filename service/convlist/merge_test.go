@@ -20,7 +20,7 @@ import (
 
 // TestUnreadOfAllGroups: who reads one group again still tells what is unread in all.
 func TestUnreadOfAllGroups(t *testing.T) {
-	known, left := feedPosition{}, unread{}
+	known, left := groupIndexes{}, unread{}
 	read := func(g shard.GroupID, n, want uint64) {
 		t.Helper()
 		if f := (groupFeeds{g: {Index: 9, Unread: n}}).merge(known, 1, left, 0); f.TotalUnread != want {
@@ -74,7 +74,7 @@ func TestMovedSlotsAreReadWithTheirOtherGroup(t *testing.T) {
 func TestPageEndsWithAShortAnswer(t *testing.T) {
 	short := reads.Feed{More: true, Rows: []reads.FeedRow{{Conv: "b", TimeMS: 8}}}
 	whole := reads.Feed{Rows: []reads.FeedRow{{Conv: "a", TimeMS: 9}, {Conv: "z", TimeMS: 1}}}
-	f := groupFeeds{1: short, 2: whole}.merge(feedPosition{}, 10, unread{}, 0)
+	f := groupFeeds{1: short, 2: whole}.merge(groupIndexes{}, 10, unread{}, 0)
 	if len(f.Rows) != 2 || f.Before != placeText(short.Rows[0].Place()) {
 		t.Errorf("got %+v, want a and b, and the next page after b", f)
 	}
@@ -120,7 +120,7 @@ func TestPageIsFullHoweverGroupsShareIt(t *testing.T) {
 		}
 		slices.Reverse(want)
 		answers, _, err := gatherFeed(t.Context(), b, groups, feedBounds{}, reads.FeedQuery{User: "ann", Limit: limit})
-		f := answers.merge(feedPosition{}, limit, unread{}, 0)
+		f := answers.merge(groupIndexes{}, limit, unread{}, 0)
 		same := slices.EqualFunc(f.Rows, want[:limit], func(r wire.FeedRow, id chat.ConvID) bool { return r.Conv == id })
 		if err != nil || !same || f.Before == "" || b.rounds != rounds {
 			t.Errorf("runs of %d: got %d rows in %d rounds, %v; want the newest %d in %d", run, len(f.Rows), b.rounds, err, limit, rounds)

@@ -59,19 +59,19 @@ func readFeed(ctx context.Context, b Backend, user chat.UserID, req *wire.FeedRe
 	}
 	return router.WithStableMap(b, func(m *shard.Map) (wire.Feed, error) {
 		r := feedRead{known: parseFeedToken(req.Token, m.Cluster+scope), left: left}
-		incremental := len(r.known) > 0
+		incremental := !r.known.isEmpty()
 		if err := r.gather(ctx, b, m, groups, q); err != nil {
 			return wire.Feed{}, err
 		}
-		answers, known := r.answers, r.known
+		answers, known := r.answers, &r.known
 		nowMS := b.Clock().Now().UnixMilli()
-		out := answers.merge(known, q.Limit, left.unread, nowMS)
+		out := answers.merge(known.groups, q.Limit, left.unread, nowMS)
 		listed := out.Rows // blocks change only the mention counts, so the pages need not wait for them
 		var mentions sync.WaitGroup
 		if slices.ContainsFunc(listed, func(r wire.FeedRow) bool { return r.Mentioned || r.Here != 0 }) {
 			mentions.Go(func() {
 				answers.hideBlockedMentions(ctx, b, user, r.whole && b.RoundTrip().Far())
-				out.Rows = answers.merge(known, q.Limit, left.unread, nowMS).Rows
+				out.Rows = answers.merge(known.groups, q.Limit, left.unread, nowMS).Rows
 			})
 		}
 		out.Pages = firstPages(ctx, b, user, listed, req)
@@ -79,7 +79,7 @@ func readFeed(ctx context.Context, b Backend, user chat.UserID, req *wire.FeedRe
 		if q.Details {
 			r.blocked.trim(out.Rows, nowMS)
 			if withholdUnchecked(out.Rows, user, m, r.silent) {
-				known[shard.Meta] = digestUnknown
+				known.details = blocksUnknown
 			}
 		}
 		if !incremental { // an excluded row has only served as the pagination cursor
@@ -87,11 +87,11 @@ func readFeed(ctx context.Context, b Backend, user chat.UserID, req *wire.FeedRe
 		}
 		out.Partial, out.List = len(r.silent) > 0, req.List
 		if req.Place == "" {
-			if len(known) == 0 && r.anyEmpty { // a token without any group would make the next read omit deleted conversations
-				known[shard.Meta] = 1
+			if known.isEmpty() && r.anyEmpty { // a token without any group would make the next read omit deleted conversations
+				known.details = noDetails
 			}
 			if r.indexed != 0 {
-				known[indexPosition] = r.indexed
+				known.listIndex = r.indexed
 			}
 			out.Token = known.token(m.Cluster + scope)
 		}
@@ -130,31 +130,30 @@ type feedRead struct {
 // gather reads the rows that the client lacks. With last messages, those are all rows if the sync token was issued without last messages
 // or with different blocks.
 func (r *feedRead) gather(ctx context.Context, b Backend, m *shard.Map, groups []shard.GroupID, q reads.FeedQuery) error {
-	seen := r.known[shard.Meta]
 	if !q.Details {
-		if seen >= digestUnknown {
-			r.known[shard.Meta] = 1
+		if r.known.hasDetails() {
+			r.known.details = noDetails
 		}
 		return r.ask(ctx, b, m, groups, q)
 	}
-	if seen >= digestUnknown {
-		if err := r.ask(ctx, b, m, groups, q); err != nil || r.blocked.digest() == seen {
+	if r.known.hasDetails() {
+		if err := r.ask(ctx, b, m, groups, q); err != nil || r.known.reflects(r.blocked) {
 			return err
 		}
 		if len(r.silent) > 0 {
-			r.known[shard.Meta] = digestUnknown
+			r.known.details = blocksUnknown
 			return nil
 		}
 	}
 	if q.Filter != nil { // without the positions, every row that does not match would be sent as excluded
-		q.Resend = len(r.known) > 0
-	} else if len(r.known) > 0 { // unlike an empty position, this one also gets the deleted conversations
-		r.known = feedPosition{shard.Meta: 1}
+		q.Resend = !r.known.isEmpty()
+	} else if !r.known.isEmpty() { // unlike an empty position, this one also gets the deleted conversations
+		r.known = feedPosition{groups: groupIndexes{}, details: noDetails}
 	}
 	err := r.ask(ctx, b, m, nil, q)
-	r.known[shard.Meta] = r.blocked.digest()
+	r.known.details, r.known.blocksDigest = blocksKnown, r.blocked.digest()
 	if q.Resend && len(r.silent) > 0 { // those groups keep their positions, and still have to resend their rows
-		r.known[shard.Meta] = digestUnknown
+		r.known.details = blocksUnknown
 	}
 	return err
 }
@@ -179,7 +178,7 @@ func (r *feedRead) askGroups(ctx context.Context, b router.ClusterReader, all []
 		return err
 	}
 	for _, g := range empty {
-		delete(r.known, g)
+		delete(r.known.groups, g)
 		r.left.forget(g)
 	}
 	r.answers, r.anyEmpty, r.silent = answers, len(empty) > 0, nil
