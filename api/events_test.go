@@ -14,6 +14,7 @@ import (
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/internal/origin"
 	"github.com/chatnode/chatnode/internal/testkit/conform"
 	"github.com/chatnode/chatnode/service/session"
@@ -217,6 +218,18 @@ func TestEventsRefused(t *testing.T) {
 		_ = resp.Body.Close()
 		if resp.StatusCode != tt.want || resp.Header.Get("Content-Type") != "application/problem+json" {
 			t.Errorf("%s of %q with the last event %q got %s, %s; want %d", tt.path, tt.user, tt.lastID, resp.Status, resp.Header.Get("Content-Type"), tt.want)
+		}
+	}
+}
+
+// A user opens the event stream of a direct conversation, and receives its entries.
+func TestEventsOfADirectConversation(t *testing.T) {
+	c, _, url := eventsNode(t)
+	c.Must(t, conv.Append{Conv: "d~ann~bob", Direct: "bob", Sender: "ann", Device: "d", ClientID: sessiontest.ID(1), Text: "hello"})
+	s := listen(t, url+"/v1/conversations/d~ann~bob/events?after=0", "bob", "")
+	for _, want := range []string{"subscribed", "entries"} {
+		if e, _ := s.next(); e.name != want {
+			t.Fatalf("got the event %+v, want %s", e, want)
 		}
 	}
 }

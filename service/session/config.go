@@ -60,7 +60,7 @@ type Deps struct {
 	Tails    Tails
 	Verify   func(token string) (auth.Principal, error)
 	Registry *Registry         // shared by all sessions of the node
-	Sender   *writes.Sender    // shared by all sessions of the node, and by the HTTP API
+	Sender   *writes.Sender    // shared by all sessions of the node, and by the HTTP API; nil for a [Listener]
 	Meter    Meter             // nil records no metrics
 	Tracer   *trace.Tracer     // nil if tracing is disabled
 	Accesses *Accesses         // shared by all sessions of the node

@@ -170,6 +170,9 @@ func (s *Session) dropIdle(line *pipeline) {
 // subscription, which proves that the conversation exists, so that a later deletion blocks it. The caller holds s.mu.
 func (s *Session) expectMessage(id chat.ConvID) {
 	b, sender := s.subs.all[id], s.deps.Sender
+	if sender == nil { // the session of an event stream, which cannot send
+		return
+	}
 	if b == nil || !b.open || !sender.WantsRecipientChecked(id) {
 		return
 	}
