@@ -153,7 +153,9 @@ func (c *call) authorize() (err error) {
 	c.verified = deps.Now()
 	c.SetRequest(WithIdempotencyKey(c.Request(), c.who.User))
 	c.device, err = deviceOf(c.who, c.Request().Header.Get(headerDevice))
-	return cmp.Or(authz.CheckCaller(deps.Backend.Level(), &c.who), c.rule.Admit(&c.who, deps.Writes), err)
+	levelErr := authz.CheckCaller(deps.Backend.Level(), &c.who)
+	ruleErr := c.rule.Admit(&c.who, deps.Writes) // counts a write against the rate limit even if another check fails
+	return cmp.Or(levelErr, ruleErr, err)
 }
 
 // confineGuest returns an error if the caller is a guest who cannot use the conversation in the path or in the parameter conv.

@@ -15,7 +15,7 @@ func (s *Server) preview(c *call) error {
 	if err != nil {
 		return err
 	}
-	if err := cmp.Or(writes.CheckLevel(s.deps.Backend.Level(), req), req.Check()); err != nil {
+	if err := s.validate(req); err != nil {
 		return err
 	}
 	return c.reply(timed(c, func(ctx context.Context) (*wire.Reply, error) {

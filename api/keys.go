@@ -1,11 +1,6 @@
 package api
 
-import (
-	"cmp"
-
-	"github.com/chatnode/chatnode/service/writes"
-	"github.com/chatnode/chatnode/wire"
-)
+import "github.com/chatnode/chatnode/wire"
 
 // keys reads key logs, the signed records of devices and keys for end-to-end encryption. The route uses POST because
 // 200 IDs do not fit into a URL.
@@ -14,7 +9,7 @@ func (s *Server) keys(c *call) error {
 	if err != nil {
 		return err
 	}
-	if err := cmp.Or(writes.CheckLevel(s.deps.Backend.Level(), req), req.Check()); err != nil {
+	if err := s.validate(req); err != nil {
 		return err
 	}
 	return c.reply(c.fetch(req))

@@ -1,12 +1,10 @@
 package api
 
 import (
-	"cmp"
 	"context"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/service/queries"
-	"github.com/chatnode/chatnode/service/writes"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -30,7 +28,7 @@ func (s *Server) markThread(c *call) error {
 // so they need no Idempotency-Key.
 func (s *Server) ownThread(c *call, req wire.Request) error {
 	req.Head().Conv = c.conv
-	if err := cmp.Or(writes.CheckLevel(s.deps.Backend.Level(), req), req.Check()); err != nil {
+	if err := s.validate(req); err != nil {
 		return err
 	}
 	if req.Type() == wire.Thread {
