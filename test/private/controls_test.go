@@ -51,7 +51,7 @@ func TestControls(t *testing.T) {
 		if sources[file] == "" {
 			sources[file] = string(must(os.ReadFile(file)))
 			sources[filepath.Join(filepath.Dir(file), "control.go")] = fmt.Sprintf(
-				"package %s\nimport \"os\"\nvar control = os.Getenv(\"CONTROL\")\n", filepath.Dir(c.file))
+				"package %s\nimport \"os\"\nvar control = os.Getenv(\"CONTROL\")\n", filepath.Base(filepath.Dir(c.file)))
 		}
 		if n := strings.Count(sources[file], c.has); n != 1 {
 			t.Fatalf("%s has %q %d times", c.file, c.has, n)
