@@ -15,18 +15,20 @@ import (
 type Level uint32
 
 // The feature levels. A released level is frozen: its commands, rows and results never change.
-// New commands, rows and peer messages belong to the newest level. Give a new command that level
-// in tags.go, and describe the feature in levelfeatures.go.
+// test/compat/released.txt says which release introduced each of them. New commands, rows and peer
+// messages belong to the newest level, which is not released. Give a new command that level in
+// tags.go, and describe the feature in levelfeatures.go.
 const (
-	Level1      Level = 1 // released in 0.1.0
-	Level2      Level = 2 // released in 0.2.0
-	Level3      Level = 3 // released in 0.3.0
-	Level4      Level = 4 // released in 0.4.0
-	Level5      Level = 5 // released in 0.5.0
-	Level6      Level = 6 // released in 0.6.0
-	Level7      Level = 7 // released in 0.7.0
-	Level8      Level = 8 // not released yet
-	levelNewest       = Level8
+	Level1      Level = 1
+	Level2      Level = 2
+	Level3      Level = 3
+	Level4      Level = 4
+	Level5      Level = 5
+	Level6      Level = 6
+	Level7      Level = 7
+	Level8      Level = 8
+	Level9      Level = 9
+	levelNewest       = Level9
 
 	// LevelMax is the highest feature level that this binary supports.
 	LevelMax = levelNewest + levelsAhead

@@ -1,9 +1,6 @@
 package fsm
 
-import (
-	"regexp"
-	"strings"
-)
+import "strings"
 
 // FeatureArea lists the features that one feature level adds to one area of the product.
 type FeatureArea struct {
@@ -206,12 +203,13 @@ var levelFeatures = map[Level][]FeatureArea{
 			"new replicas that receive [table files](../internals/storage.md#snapshots) instead of rows",
 		}},
 	},
+	Level9: {
+		{"", []string{"no new features yet"}},
+	},
 }
 
 // Features returns what l adds to the level before it.
 func (l Level) Features() []FeatureArea { return levelFeatures[l] }
-
-var markdownLink = regexp.MustCompile(`\[([^]]*)\]\([^)]*\)`)
 
 // Brings returns [Level.Features] as one line of plain text. It returns "" if this binary does not support l.
 func (l Level) Brings() string {
@@ -222,6 +220,18 @@ func (l Level) Brings() string {
 	for _, area := range l.Features() {
 		features = append(features, area.Features...)
 	}
-	summary := markdownLink.ReplaceAllString(strings.Join(features, "; "), "$1")
-	return strings.ReplaceAll(summary, "`", "")
+	return plainText(strings.Join(features, "; "))
+}
+
+// plainText removes the backticks from Markdown, and replaces each link with its text.
+func plainText(markdown string) string {
+	var text strings.Builder
+	for {
+		before, target, isLink := strings.Cut(markdown, "](")
+		text.WriteString(before)
+		if !isLink {
+			return strings.NewReplacer("[", "", "`", "").Replace(text.String())
+		}
+		_, markdown, _ = strings.Cut(target, ")")
+	}
 }
