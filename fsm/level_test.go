@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/testkit/releaselist"
 )
 
 // releasedCommands lists the command tags that each released feature level introduced. They are
@@ -34,6 +35,9 @@ var releasedCommands = map[fsm.Level][]fsm.Tag{
 	},
 	fsm.Level7: {
 		76, 521, 522, 523, 524, 525, 560, 561, 562, 563, 564,
+	},
+	fsm.Level8: {
+		600, 601, 620, 621, 630, 640, 641, 642,
 	},
 }
 
@@ -65,6 +69,24 @@ var releasedRows = map[fsm.Level][]uint16{
 	fsm.Level7: {
 		0x0248, 0x0646, 0x3e00, 0x4801, 0x4802,
 	},
+	fsm.Level8: {
+		0x0652, 0x5200,
+	},
+}
+
+// TestEveryReleasedLevelIsListed fails if a release was recorded without freezing its feature level and starting the next one.
+func TestEveryReleasedLevelIsListed(t *testing.T) {
+	for _, r := range releaselist.All(t, "..") {
+		level := fsm.Level(r.Level)
+		_, hasCommands := releasedCommands[level]
+		_, hasRows := releasedRows[level]
+		if !hasCommands || !hasRows {
+			t.Errorf("%s has released feature level %d: add it to releasedCommands and releasedRows", r.Version, level)
+		}
+		if level >= fsm.LevelMax {
+			t.Errorf("%s has released feature level %d: add the next one to level.go", r.Version, level)
+		}
+	}
 }
 
 // TestReleasedRowsAreFrozen fails if a kind of row is added to, removed from or moved between released levels.

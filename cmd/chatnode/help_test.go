@@ -76,8 +76,8 @@ func TestExamplesParse(t *testing.T) {
 // TestReleasedNamesResolve protects scripts that were written for an earlier release.
 func TestReleasedNamesResolve(t *testing.T) {
 	var list []byte
-	for _, version := range []string{"0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"} {
-		commands, err := os.ReadFile("testdata/commands-" + version + ".txt")
+	for _, r := range recordedReleases(t)[2:] { // the lists begin with 0.3.0
+		commands, err := os.ReadFile("testdata/commands-" + r.version + ".txt")
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -10,11 +10,12 @@ import (
 	"testing"
 
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
+	"github.com/chatnode/chatnode/internal/testkit/releaselist"
 )
 
 const (
 	repository   = "../.."
-	releasedList = "test/compat/released.txt"
+	releasedList = releaselist.Path
 )
 
 func repositoryFile(t *testing.T, name string) string {
@@ -32,11 +33,8 @@ type release struct{ version, commit string }
 func recordedReleases(t *testing.T) []release {
 	t.Helper()
 	var all []release
-	for _, m := range regexp.MustCompile(`(?m)^v(\S+) (\S+)`).FindAllStringSubmatch(repositoryFile(t, releasedList), -1) {
-		all = append(all, release{version: m[1], commit: m[2]})
-	}
-	if len(all) == 0 {
-		t.Fatalf("%s lists no release", releasedList)
+	for _, r := range releaselist.All(t, repository) {
+		all = append(all, release{version: strings.TrimPrefix(r.Version, "v"), commit: r.Commit})
 	}
 	return all
 }
@@ -58,11 +56,13 @@ func parsePackage(t *testing.T, content string) npmPackage {
 
 func TestNPMPackagesHaveTheProductVersion(t *testing.T) {
 	lock := parsePackage(t, repositoryFile(t, "client/ts/package-lock.json"))
+	expoLock := parsePackage(t, repositoryFile(t, "examples/expo/package-lock.json"))
 	for name, p := range map[string]npmPackage{
 		"package.json":                                    parsePackage(t, repositoryFile(t, "package.json")),
 		"client/ts/package.json":                          parsePackage(t, repositoryFile(t, "client/ts/package.json")),
 		"client/ts/package-lock.json":                     lock,
 		"the root package in client/ts/package-lock.json": lock.Packages[""],
+		"the SDK in examples/expo/package-lock.json":      expoLock.Packages["node_modules/@chatnode/client"],
 	} {
 		if p.Version != cli.DevelopmentVersion {
 			t.Errorf("%s has the version %q, but cli.DevelopmentVersion is %q", name, p.Version, cli.DevelopmentVersion)
@@ -90,7 +90,9 @@ func TestDocumentsNameTheReleases(t *testing.T) {
 			t.Fatalf("CHANGELOG.md has no heading \"## %s - YYYY-MM-DD\"", r.version)
 		}
 	}
-	if want := "The latest release is " + dated[0]; !strings.Contains(repositoryFile(t, "README.md"), want) {
-		t.Errorf("README.md does not say %q", want)
+	for _, page := range []string{"README.md", "docs/operations/upgrade.md"} {
+		if want := "The latest release is " + dated[0]; !strings.Contains(repositoryFile(t, page), want) {
+			t.Errorf("%s does not say %q", page, want)
+		}
 	}
 }

@@ -68,6 +68,7 @@ func TestReleasedWireVersionsAreFrozen(t *testing.T) {
 		5: {},
 		6: {},
 		7: {32},
+		8: {},
 	} {
 		if got := current[version]; !slices.Equal(got, want) {
 			t.Errorf("wire version %d is released, so its kinds must not change; new kinds belong to the newest version\n got: %v\nwant: %v", version, got, want)

@@ -19,34 +19,18 @@ import (
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
-// notForToday are tests of released versions that today's binary cannot pass, or has no part in.
+// notForToday are tests of released versions that today's binary cannot pass, or has no part in. A name without a version applies to
+// every release.
 var notForToday = []string{
-	"v0.1.0/TestDev",     // wants lines to paste that only work when chatnode is in the PATH
-	"v0.2.0/TestUpgrade", // these build variants of their own version
-	"v0.2.0/TestNewClustersBeginAtTheNewestLevel",
-	"v0.2.0/TestKeptTextIsNoticed",
+	"v0.1.0/TestDev",            // wants lines to paste that only work when chatnode is in the PATH
 	"v0.2.0/TestDevPrintsLinks", // counts the sample messages of chatnode dev; today's test of that name checks the links
 
 	// These build variants of their own version, so they do not test the current binary.
-	"v0.3.0/TestUpgrade",
-	"v0.3.0/TestNewClustersBeginAtTheNewestLevel",
-	"v0.3.0/TestKeptTextIsNoticed",
-	"v0.4.0/TestUpgrade",
-	"v0.4.0/TestNewClustersBeginAtTheNewestLevel",
-	"v0.4.0/TestKeptTextIsNoticed",
-	"v0.5.0/TestUpgrade",
-	"v0.5.0/TestNewClustersBeginAtTheNewestLevel",
-	"v0.5.0/TestKeptTextIsNoticed",
-	"v0.6.0/TestUpgrade",
-	"v0.6.0/TestNewClustersBeginAtTheNewestLevel",
-	"v0.6.0/TestKeptTextIsNoticed",
-	"v0.7.0/TestUpgrade",
-	"v0.7.0/TestNewClustersBeginAtTheNewestLevel",
-	"v0.7.0/TestKeptTextIsNoticed",
+	"TestUpgrade",
+	"TestNewClustersBeginAtTheNewestLevel",
+	"TestKeptTextIsNoticed",
 
-	// These only type-check the released example.
-	"v0.6.0/TestPythonClientTypes",
-	"v0.7.0/TestPythonClientTypes",
+	"TestPythonClientTypes", // only type-checks the released example
 }
 
 // reworded lists pairs of an old and a new wording. Messages for people may change between releases,
@@ -69,8 +53,9 @@ var reworded = []string{
 	`you share: tea`, `groups in common: tea`,
 }
 
-// stabilized applies the fixes for races in released tests that this tree's copies have. They change no assertion.
-var stabilized = strings.NewReplacer(`	p.prints(t, "not sent: too_large", "not sent: too_large", "not sent: invalid")`,
+// raceFixes lists pairs of a passage in a released test and its replacement, which fixes a race as this tree's copy does. They change no assertion.
+var raceFixes = []string{
+	`	p.prints(t, "not sent: too_large", "not sent: too_large", "not sent: invalid")`,
 	`	for range 50 { // whether a message is in flight behind a rejected one depends on when the client reads its input
 		if n, _ := network.count("predecessor_missing"); n > 0 {
 			break
@@ -89,9 +74,20 @@ var stabilized = strings.NewReplacer(`	p.prints(t, "not sent: too_large", "not s
 	}`,
 	`func (n *Node) Signal(tb testing.TB, s os.Signal) {`,
 	`func (n *Node) Signal(tb testing.TB, s os.Signal) {
-	defer n.awaitSuspension(tb, s)`)
+	defer n.awaitSuspension(tb, s)`,
+}
 
-// testBinary builds the tests of a package of the release, with the replacements in [reworded] and [stabilized].
+// stabilize applies the [raceFixes] that a released source file does not have yet.
+func stabilize(source string) string {
+	for fix := range slices.Chunk(raceFixes, 2) {
+		if !strings.Contains(source, fix[1]) {
+			source = strings.ReplaceAll(source, fix[0], fix[1])
+		}
+	}
+	return source
+}
+
+// testBinary builds the tests of a package of the release, with the replacements in [reworded] and [raceFixes].
 func testBinary(t *testing.T, old release, pkg string) string {
 	t.Helper()
 	files, err := filepath.Glob(filepath.Join(old.tree, pkg, "*_test.go"))
@@ -103,7 +99,7 @@ func testBinary(t *testing.T, old release, pkg string) string {
 	for _, file := range append(files, filepath.Join(harness, "process.go")) {
 		source, err := os.ReadFile(file)
 		noError(t, err)
-		if changed := strings.NewReplacer(reworded...).Replace(stabilized.Replace(string(source))); changed != string(source) {
+		if changed := strings.NewReplacer(reworded...).Replace(stabilize(string(source))); changed != string(source) {
 			replace[file] = filepath.Join(dir, filepath.Base(file))
 			noError(t, os.WriteFile(replace[file], []byte(changed), 0o600))
 			fmt.Fprint(sum, changed)
@@ -140,7 +136,7 @@ func repeated(t *testing.T, old release, pkg, test string) bool {
 	if current == nil {
 		return find("../simulated") != nil
 	}
-	released := []byte(stabilized.Replace(string(find(filepath.Join(old.tree, pkg)))))
+	released := []byte(stabilize(string(find(filepath.Join(old.tree, pkg)))))
 	return !slices.ContainsFunc(declaration.FindAll(current, -1), func(d []byte) bool { return !bytes.Contains(released, bytes.TrimSpace(d)) })
 }
 
@@ -151,44 +147,72 @@ func unchanged(old release, path string) bool {
 	return releasedErr == nil && err == nil && bytes.Equal(released, current)
 }
 
+// The packages with the process tests of each release.
+const clientTests, nodeTests = "./test/e2e/clients", "./test/e2e/node"
+
+// clientTestInCI uses the released Go SDK, and programs of the release in a browser and in Node.js.
+const clientTestInCI = "TestThreeClientsSeeOneOrder"
+
+// runsInCI reports whether CI runs a test of the newest release. A test of nodes or of the Python example runs only once this tree's
+// copy has changed, because that copy would otherwise fail in the same way.
+func runsInCI(t *testing.T, old release, pkg, test string) bool {
+	t.Helper()
+	switch {
+	case pkg == nodeTests:
+		return !repeated(t, old, pkg, test)
+	case strings.HasPrefix(test, "TestPython"):
+		return !unchanged(old, "examples/python/client.py") || !repeated(t, old, pkg, test)
+	default:
+		return test == clientTestInCI
+	}
+}
+
+var testDeclaration = regexp.MustCompile(`(?m)^func (Test\w+)\(\w+ \*testing\.T\)`)
+
+// testsOf lists the tests of a released package. It reads the source, so that CI does not build a package whose tests it skips.
+func testsOf(t *testing.T, old release, pkg string) (names []string) {
+	t.Helper()
+	files, err := filepath.Glob(filepath.Join(old.tree, pkg, "*_test.go"))
+	noError(t, err)
+	for _, file := range files {
+		source, err := os.ReadFile(file)
+		noError(t, err)
+		names = append(names, matches(testDeclaration, string(source))...)
+	}
+	if len(names) == 0 {
+		t.Fatalf("%s has no tests in %s", old.version, pkg)
+	}
+	return names
+}
+
 // TestOldClients runs the released version's own tests of real processes against today's
 // binary: its SDK, its pages and programs, and what it expects of commands and nodes.
 //
-// Most of these tests are the same in every release. CI therefore runs only those of the newest
-// release, and omits its tests of nodes and of the Python example while this tree has them unchanged or simulated.
+// Most of these tests are the same in every release. CI therefore runs only a part of those of the newest release (see [runsInCI]).
 func TestOldClients(t *testing.T) {
 	t.Parallel()
-	const clients, nodes = "./test/e2e/clients", "./test/e2e/node"
 	newestRelease(t, func(t *testing.T, old release) {
 		t.Helper()
-		for _, pkg := range []string{clients, nodes} {
-			binary := testBinary(t, old, pkg)
-			tests := func(t *testing.T, flag string) string {
-				t.Helper()
-				cmd := exec.CommandContext(t.Context(), binary, flag)
-				cmd.Dir = filepath.Join(old.tree, pkg)
-				// The old tests pass their environment on to nodes, which warn about unknown CHATNODE_ variables.
-				cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool {
-					return strings.HasPrefix(v, require.Env+"=") || strings.HasPrefix(v, require.ExtendedEnv+"=")
-				})
-				cmd.Env = append(cmd.Env, clustertest.BinEnv+"="+clustertest.Binary(t))
-				out, err := cmd.CombinedOutput()
-				if err != nil {
-					t.Fatalf("%v\n%s", err, out)
-				}
-				return string(out)
-			}
-			for name := range strings.FieldsSeq(tests(t, "-test.list=^Test")) {
-				if slices.Contains(notForToday, old.version+"/"+name) {
+		for _, pkg := range []string{clientTests, nodeTests} {
+			for _, name := range testsOf(t, old, pkg) {
+				if slices.Contains(notForToday, name) || slices.Contains(notForToday, old.version+"/"+name) {
 					continue
 				}
 				t.Run(name, func(t *testing.T) { // a process for each: in one they would wait in turn
-					samePython := strings.HasPrefix(name, "TestPython") && unchanged(old, "examples/python/client.py")
-					if (pkg == nodes || samePython) && repeated(t, old, pkg, name) {
+					if !runsInCI(t, old, pkg, name) {
 						require.Extended(t)
 					}
-					t.Parallel()
-					tests(t, "-test.run=^"+name+"$")
+					cmd := exec.CommandContext(t.Context(), testBinary(t, old, pkg), "-test.run=^"+name+"$")
+					t.Parallel() // after the build, for which the other tests would only wait
+					cmd.Dir = filepath.Join(old.tree, pkg)
+					// The old tests pass their environment on to nodes, which warn about unknown CHATNODE_ variables.
+					cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool {
+						return strings.HasPrefix(v, require.Env+"=") || strings.HasPrefix(v, require.ExtendedEnv+"=")
+					})
+					cmd.Env = append(cmd.Env, clustertest.BinEnv+"="+clustertest.Binary(t))
+					if out, err := cmd.CombinedOutput(); err != nil {
+						t.Fatalf("%v\n%s", err, out)
+					}
 				})
 			}
 		}

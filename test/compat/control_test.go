@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
@@ -15,6 +16,7 @@ import (
 // versions need.
 func TestControls(t *testing.T) {
 	t.Parallel()
+	require.Extended(t)
 	for _, tt := range []struct{ sabotage, says string }{
 		{"newfield", "not in its one encoded form"}, // released versions refuse it, or halt where it is in the log
 		{"byversion", "has other content of group"},

@@ -15,7 +15,7 @@ import (
 // TestOldClientsWithButtonsAndPolls checks that a released SDK shows them as text and verifies them, in a cluster that was restored from a backup.
 func TestOldClientsWithButtonsAndPolls(t *testing.T) {
 	t.Parallel()
-	eachRelease(t, func(t *testing.T, old release) {
+	extendedReleases(t, func(t *testing.T, old release) {
 		see, verify := program(t, old, "see"), program(t, old, "verify")
 		source, n := single(t, "segment", now)
 		n.Start(t)

@@ -12,6 +12,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
@@ -24,6 +25,9 @@ func TestReleasedDirectories(t *testing.T) {
 		t.Helper()
 		eachDirectory(t, func(t *testing.T, logKind, name string) {
 			t.Helper()
+			if logKind != "segment" { // not the default; TestStoredDirectories opens it in CI
+				require.Extended(t)
+			}
 			c, n := single(t, logKind, now)
 			unpack(t, stored(old, name+".tgz"), n.Dir)
 			want := recorded(t, old, name)
@@ -171,28 +175,22 @@ func TestBackupOfARelease(t *testing.T) {
 func TestReleasedBackupCommand(t *testing.T) {
 	t.Parallel()
 	old := releaseAt(t, fsm.Level7)
-	withReleases(t, []release{old}, func(t *testing.T, r release) {
-		t.Helper()
-		if r.level != old.level {
-			return
+	c, n := single(t, "segment", now)
+	unpack(t, stored(old, "segment-stopped.tgz"), n.Dir)
+	n.Start(t)
+	raise(t, c)
+	to := t.TempDir()
+	take := []string{"backup", to, "--json", "--addr", n.URL(), "--token", c.AdminToken(t)}
+	for _, binary := range []string{old.binary, clustertest.Binary(t), old.binary} {
+		if out, errs, code := clustertest.RunBinary(t, binary, take...); code != 0 || strings.Contains(out, `"tables"`) {
+			t.Fatalf("%s exited with %d: %s%s", binary, code, out, errs)
 		}
-		c, n := single(t, "segment", now)
-		unpack(t, stored(r, "segment-stopped.tgz"), n.Dir)
-		n.Start(t)
-		raise(t, c)
-		to := t.TempDir()
-		take := []string{"backup", to, "--json", "--addr", n.URL(), "--token", c.AdminToken(t)}
-		for _, binary := range []string{r.binary, clustertest.Binary(t), r.binary} {
-			if out, errs, code := clustertest.RunBinary(t, binary, take...); code != 0 || strings.Contains(out, `"tables"`) {
-				t.Fatalf("%s exited with %d: %s%s", binary, code, out, errs)
-			}
+	}
+	command(t, n, append(take, "--layout", "tables")...)
+	for _, args := range [][]string{take, {"backup", "prune", to, "--keep", "1ms"}} {
+		if _, errs, code := clustertest.RunBinary(t, old.binary, args...); code == 0 || !strings.Contains(errs, "newer version") {
+			t.Errorf("after the switch, the released command exited with %d: %s", code, errs)
 		}
-		command(t, n, append(take, "--layout", "tables")...)
-		for _, args := range [][]string{take, {"backup", "prune", to, "--keep", "1ms"}} {
-			if _, errs, code := clustertest.RunBinary(t, r.binary, args...); code == 0 || !strings.Contains(errs, "newer version") {
-				t.Errorf("after the switch, the released command exited with %d: %s", code, errs)
-			}
-		}
-		command(t, n, "backup", "verify", to, "--deep")
-	})
+	}
+	command(t, n, "backup", "verify", to, "--deep")
 }

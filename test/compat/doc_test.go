@@ -6,9 +6,10 @@
 //
 // The tests with the build tag e2e build each release from the git history. They run its nodes in
 // one cluster with current nodes, and its commands and SDK against the current server. CI runs
-// them with the oldest and the newest release, and make check-extended with all of them.
+// those that are most likely to fail, with the oldest and the newest release. make check-extended
+// runs all of them with every release (see released_test.go).
 //
-// Package stableapi checks the Go and TypeScript API of the releases.
+// Package stableapi checks the Go and TypeScript API and the script tag of the releases.
 package compat
 
 import (

@@ -62,13 +62,24 @@ func writeFeatures(t *testing.T, old release) {
 	recorded.Session = r.signIn(provider)
 	r.run(operator, "groups", "isolate", string(movedConv), "--wait")
 	r.run(operator, "groups", "add", "1", "--wait")
-	r.run(operator, "backup", filepath.Join(r.dir, "backup"), "--incremental")
+	backUpRows := []string{"backup", filepath.Join(r.dir, "backup"), "--incremental"}
+	if old.level >= fsm.Level8 {
+		backUpRows = append(backUpRows, "--layout", "rows")
+		r.backUpTables()
+	}
+	r.run(operator, backUpRows...)
 
 	r.run("ann", "send", string(movedConv), "after the move")
+	if old.level >= fsm.Level8 {
+		r.backUpTables() // while only one Raft group has changed, so that the two backups share the tables of the others
+	}
 	r.writeThreadAndDrafts()
 	recorded.Recovery = r.writeEncrypted()
 	if old.level >= fsm.Level5 {
 		r.writeLevel5(smtp, old.level >= fsm.Level8)
+	}
+	if old.level >= fsm.Level8 { // before level 6, during whose waits the new accounts are onboarded without a default channel
+		recorded.StoppedWebhook = r.writeLevel8()
 	}
 	if old.level >= fsm.Level6 {
 		r.writeLevel6(smtp)
@@ -79,7 +90,10 @@ func writeFeatures(t *testing.T, old release) {
 	if old.level >= fsm.Level4 {
 		recorded.IncomingWebhook = r.writeLevel4()
 	}
-	r.run(operator, "backup", filepath.Join(r.dir, "backup"), "--incremental")
+	r.run(operator, backUpRows...)
+	if old.level >= fsm.Level8 {
+		r.backUpTables("--incremental")
+	}
 	recorded.Exports = r.writeExports(old.level)
 	recorded.Responses = readFeatures(t, r.c, r.n, old.level)
 	if old.level >= fsm.Level6 {
@@ -121,6 +135,7 @@ func featureProcess(t *testing.T, binary string, provider *ssotest.Provider) (*c
 	c := clustertest.New(t, clustertest.Config{Groups: 2, Replicas: 1, Args: []string{"--config", configFile, "--private-allow", "yes"}})
 	n := c.Add(t)
 	n.Binary = binary
+	n.Setenv("CHATNODE_AUTH_SIGN_IN_RETENTION", signInRetention.String()) // earlier releases would reject the flag
 	return c, n
 }
 
@@ -233,6 +248,10 @@ func (r recorder) writeExports(level fsm.Level) map[string]any {
 	if level >= fsm.Level7 {
 		sources["mentions"] = source{operator, "conversation", "desk"}
 		sources["mentioned"] = source{operator, "user", "zoe"}
+	}
+	if level >= fsm.Level8 {
+		sources["polls"] = source{operator, "conversation", "cafe"}
+		sources["linked"] = source{operator, "user", "lin"}
 	}
 	summaries := map[string]any{}
 	for name, e := range sources {

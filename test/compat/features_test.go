@@ -37,6 +37,7 @@ import (
 //
 //	data/          the data directory of a single node
 //	backup/        a full backup and an increment
+//	tables/        from level 8 on, two full backups that share table files, and an increment
 //	devices/USER/  the key files of each user's device
 //	exports/       exports of a conversation, a user and an encrypted conversation
 //
@@ -63,6 +64,8 @@ type features struct {
 	IncomingWebhook string `json:",omitempty"` // its path, from level 4 on
 
 	Level7 level7Secrets `json:",omitzero"`
+
+	StoppedWebhook incomingWebhook `json:",omitzero"` // from level 8 on
 
 	level fsm.Level
 }
@@ -116,6 +119,9 @@ func readFeatures(t *testing.T, c *clustertest.Cluster, n *clustertest.Node, lev
 	}
 	if level >= fsm.Level7 {
 		reads = slices.Concat(reads, level7Reads)
+	}
+	if level >= fsm.Level8 {
+		reads = slices.Concat(reads, level8Reads)
 	}
 	for _, r := range reads {
 		text := strings.ReplaceAll(request{r.user, "GET", r.path, ""}.must(t, c, n), n.Client, "chat.example.org")
@@ -213,18 +219,25 @@ func TestStoredBackup(t *testing.T) {
 		if err != nil || len(verified.Faults) > 0 || verified.Backups != 1 || verified.Increments == 0 || verified.Files != 2 {
 			t.Fatalf("Verify = %+v, %v; want one intact backup with an increment and two files", verified, err)
 		}
-		point, err := repository.Point(t.Context(), time.Time{})
-		noError(t, err)
-		n := newFeatureNode(t)
-		_, err = rebuild.Restore(t.Context(), point, nil, rebuild.Options{
-			DataDir: n.Dir, Node: shard.NodeID(n.ID), Log: "segment", Logger: slog.New(slog.DiscardHandler),
-		})
-		noError(t, err)
+		n := restoreNode(t, repository, time.Time{})
 		stop := n.start(t)
 		checkFeatures(t, n.cluster, n.Node, dir, want)
 		stop()
 		n.check(t)
 	})
+}
+
+// restoreNode restores the given time, or the latest one if it is zero, into the data directory of a node that is not started.
+func restoreNode(t *testing.T, repository *backup.Repository, at time.Time) *localNode {
+	t.Helper()
+	point, err := repository.Point(t.Context(), at)
+	noError(t, err)
+	n := newFeatureNode(t)
+	_, err = rebuild.Restore(t.Context(), point, nil, rebuild.Options{
+		DataDir: n.Dir, Node: shard.NodeID(n.ID), Log: "segment", Logger: slog.New(slog.DiscardHandler),
+	})
+	noError(t, err)
+	return n
 }
 
 // TestStoredExports verifies the export files of a release, and compares the summaries with those that the release printed.
@@ -347,5 +360,8 @@ func continueFeatures(t *testing.T, c *clustertest.Cluster, n *clustertest.Node,
 	}
 	if want.level >= fsm.Level6 {
 		continueLevel6(t, c, n)
+	}
+	if want.level >= fsm.Level8 {
+		continueLevel8(t, c, n, want.StoppedWebhook)
 	}
 }

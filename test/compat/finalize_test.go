@@ -65,8 +65,13 @@ func fillQuiet(t *testing.T, c *clustertest.Cluster, level fsm.Level) {
 // enable the feature, and the older nodes must keep running.
 func refusesNews(t *testing.T, c *clustertest.Cluster, n *clustertest.Node, level fsm.Level) {
 	t.Helper()
+	if level >= fsm.Level8 {
+		return // level 9 has no features yet
+	}
+	poll := request{today, "POST", "/v1/conversations/tea/messages", `{"text":"Which tea?","poll":{"options":["Green","Black"]}}`}
+	expectation{poll, http.StatusBadRequest, "level 8"}.check(t, c, n)
 	if level >= fsm.Level7 {
-		return // level 8 has no features yet
+		return
 	}
 	if level >= fsm.Level4 {
 		status, answer, err := ask(t, c, n, today, "POST", "/v1/conversations/tea/incoming/5f0c2a9e41b7/takeover", "")

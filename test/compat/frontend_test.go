@@ -15,7 +15,7 @@ import (
 // No client misses an entry, and nothing is lost or doubled.
 func TestReleasedClientsOnFrontends(t *testing.T) {
 	t.Parallel()
-	newestRelease(t, func(t *testing.T, old release) {
+	extendedReleases(t, func(t *testing.T, old release) {
 		t.Helper()
 		c := clustertest.New(t, clustertest.Config{Groups: 2})
 		for range 3 {

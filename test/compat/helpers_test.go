@@ -5,7 +5,6 @@ import (
 	"bytes"
 	"compress/gzip"
 	"context"
-	_ "embed"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -23,6 +22,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/testkit/releaselist"
 	"github.com/chatnode/chatnode/node"
 	"github.com/chatnode/chatnode/node/admin"
 	"github.com/chatnode/chatnode/node/datadir"
@@ -31,10 +31,7 @@ import (
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
-//go:embed released.txt
-var releasedText string
-
-// release is a released version. Only eachRelease sets tree and binary.
+// release is a released version. Only [release.prepare] sets tree and binary.
 type release struct {
 	version string
 	commit  string
@@ -47,15 +44,8 @@ type release struct {
 func releases(t *testing.T) []release {
 	t.Helper()
 	var all []release
-	for line := range strings.Lines(releasedText) {
-		if strings.HasPrefix(line, "#") {
-			continue
-		}
-		var r release
-		if _, err := fmt.Sscanln(line, &r.version, &r.commit, &r.level); err != nil {
-			t.Fatalf("released.txt: %q is not a version, a commit and a level: %v", line, err)
-		}
-		all = append(all, r)
+	for _, r := range releaselist.All(t, "../..") {
+		all = append(all, release{version: r.Version, commit: r.Commit, level: fsm.Level(r.Level)})
 	}
 	return all
 }
@@ -231,6 +221,7 @@ func newLocalNode(t *testing.T, logKind string) *localNode {
 	n.config.Listen = node.Listen{Client: "127.0.0.1:0", Peer: "127.0.0.1:0"}
 	n.config.Storage.Log, n.config.Storage.ReserveBytes = logKind, 1<<20
 	n.config.Previews.Enabled, n.config.Push.Enabled = false, false // push would advance its stored cursors
+	n.config.Auth.SignInRetention = signInRetention
 	return n
 }
 

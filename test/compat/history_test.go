@@ -17,7 +17,7 @@ import (
 // channel, and recompute its Merkle root from an export.
 func TestOldClientsVerifyChangedChannels(t *testing.T) {
 	t.Parallel()
-	eachRelease(t, func(t *testing.T, old release) {
+	extendedReleases(t, func(t *testing.T, old release) {
 		t.Helper()
 		if old.level < fsm.Level3 {
 			t.Skip("SKIPPED: this release cannot export")

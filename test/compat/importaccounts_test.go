@@ -17,7 +17,6 @@ import (
 func TestReleasedAccountsAreRecognized(t *testing.T) {
 	t.Parallel()
 	old := releaseAt(t, fsm.Level4)
-	old.prepare(t)
 	c, n := single(t, "segment", old.binary)
 	n.Start(t)
 	c.WaitHealthy(t)

@@ -24,7 +24,6 @@ import (
 func TestReleasedImportsContinue(t *testing.T) {
 	t.Parallel()
 	old := releaseAt(t, fsm.Level4)
-	old.prepare(t)
 	c, n := single(t, "segment", old.binary)
 	n.Start(t)
 	c.WaitHealthy(t)
@@ -76,7 +75,6 @@ func TestReleasedImportsContinue(t *testing.T) {
 func TestReleasedImportIsCorrected(t *testing.T) {
 	t.Parallel()
 	old := releaseAt(t, fsm.Level6)
-	old.prepare(t)
 	c, n := single(t, "segment", old.binary)
 	n.Start(t)
 	c.WaitHealthy(t)

@@ -21,7 +21,7 @@ import (
 // TestReleasedWebhookSurvivesRoutineEvents has a release create incoming webhooks, and upgrades it.
 func TestReleasedWebhookSurvivesRoutineEvents(t *testing.T) {
 	t.Parallel()
-	eachRelease(t, func(t *testing.T, old release) {
+	extendedReleases(t, func(t *testing.T, old release) {
 		if old.level < fsm.Level5 {
 			return
 		}

@@ -20,7 +20,7 @@ import (
 // TestOldClientsInLargeChannel checks that the SDKs of each release read, verify and post in a channel of more than 10,000 members.
 func TestOldClientsInLargeChannel(t *testing.T) {
 	t.Parallel()
-	eachRelease(t, func(t *testing.T, old release) {
+	extendedReleases(t, func(t *testing.T, old release) {
 		t.Helper()
 		verify := program(t, old, "verify")
 		c, n := single(t, "segment", now)

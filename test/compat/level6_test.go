@@ -75,11 +75,7 @@ func checkImages(t *testing.T, c *clustertest.Cluster, n *clustertest.Node) {
 // continueLevel6 checks that the stored list index, permissions and guest are still in effect, and that the pending revocation completes.
 func continueLevel6(t *testing.T, c *clustertest.Cluster, n *clustertest.Node) {
 	t.Helper()
-	for _, step := range []struct {
-		request
-		status int
-		shows  string
-	}{
+	for _, e := range []expectation{
 		{request{"gil", "GET", "/v1/feed?last=true", ""}, http.StatusOK, "Right on time"},
 		{request{"wes", "DELETE", studioPath + "/messages/3/pin", ""}, http.StatusOK, `"seq"`},
 		{request{"wes", "PATCH", studioPath, `{"topic":"Paintings"}`}, http.StatusOK, `"seq"`},
@@ -88,9 +84,7 @@ func continueLevel6(t *testing.T, c *clustertest.Cluster, n *clustertest.Node) {
 		{request{"gil", "GET", townPath, ""}, http.StatusNotFound, "not_found"},
 		{request{"gil", "GET", "/v1/channels", ""}, http.StatusForbidden, `"reason":"guest"`},
 	} {
-		if status, answer, err := ask(t, c, n, step.user, step.method, step.path, step.body); status != step.status || !strings.Contains(answer, step.shows) {
-			t.Errorf("%v returned %d %s %v, want %d and %s", step.request, status, answer, err, step.status, step.shows)
-		}
+		e.check(t, c, n)
 	}
 	featureRead{"wes", annexPath + "/incoming", `"state":"creator_removed"`}.await(t, c, n)
 }

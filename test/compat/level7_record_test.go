@@ -38,7 +38,7 @@ func writeLevel7(t *testing.T, c *clustertest.Cluster, n *clustertest.Node) leve
 	for _, r := range level7Content {
 		r.must(t, c, n)
 	}
-	var hook struct{ ID, Path string }
+	var hook incomingWebhook
 	noError(t, json.Unmarshal([]byte(request{"vic", "POST", deskPath + "/incoming", `{"name":"Printer"}`}.must(t, c, n)), &hook))
 	request{"wes", "POST", deskPath + "/incoming/" + hook.ID + "/takeover", ""}.must(t, c, n)
 	request{"wes", "POST", deskPath + "/members", `{"changes":[{"user":"vic","role":"none"}]}`}.must(t, c, n)

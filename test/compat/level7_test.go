@@ -3,7 +3,6 @@ package compat
 import (
 	"fmt"
 	"net/http"
-	"strings"
 	"testing"
 	"time"
 
@@ -45,11 +44,7 @@ func continueLevel7(t *testing.T, c *clustertest.Cluster, n *clustertest.Node, s
 	t.Helper()
 	code, err := totp.GenerateCode(secrets.TOTP, time.Now().Add(30*time.Second)) // a fresh recording has used up the current code
 	noError(t, err)
-	for _, step := range []struct {
-		request
-		status int
-		shows  string
-	}{
+	for _, e := range []expectation{
 		{request{"", "POST", "/v1/login", `{"user":"gil","password":"correct horse"}`}, http.StatusForbidden, "second_factor_required"},
 		{loginWithCode(code), http.StatusOK, `"token"`},
 		{loginWithCode(secrets.UnusedCode), http.StatusOK, `"token"`},
@@ -60,9 +55,7 @@ func continueLevel7(t *testing.T, c *clustertest.Cluster, n *clustertest.Node, s
 		{request{"zoe", "GET", "/v1/feed?unread=true&convs=desk&last=true", ""}, http.StatusOK, "Out of paper"},
 		{request{"wes", "POST", deskPath + "/messages", `{"text":"@support Any news?","mentions":["support"]}`}, http.StatusCreated, `"seq"`},
 	} {
-		if status, answer, err := ask(t, c, n, step.user, step.method, step.path, step.body); status != step.status || !strings.Contains(answer, step.shows) {
-			t.Errorf("%v returned %d %s %v, want %d and %s", step.request, status, answer, err, step.status, step.shows)
-		}
+		e.check(t, c, n)
 	}
 	featureRead{"zoe", "/v1/mentions?conv=desk", "Any news?"}.await(t, c, n)
 }

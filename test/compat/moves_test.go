@@ -11,7 +11,7 @@ import (
 // TestOldProgramsOverMoves: the commands of a release write and follow while their conversation moves to a new group.
 func TestOldProgramsOverMoves(t *testing.T) {
 	t.Parallel()
-	newestRelease(t, func(t *testing.T, old release) {
+	extendedReleases(t, func(t *testing.T, old release) {
 		t.Helper()
 		c := clustertest.Start(t, clustertest.Config{Groups: 1, Replicas: 1})
 		n := c.Nodes[0]

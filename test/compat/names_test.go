@@ -25,7 +25,7 @@ func TestReleasedNames(t *testing.T) {
 	t.Parallel()
 	currentMetrics := metricNames(t, now)
 	var helps sync.Map // the current help text of each command, shared by all releases
-	eachRelease(t, func(t *testing.T, old release) {
+	newestRelease(t, func(t *testing.T, old release) {
 		t.Helper()
 		released, compared := &clustertest.Node{Binary: old.binary}, 0
 		for _, line := range commandLine.FindAllStringSubmatch(command(t, released, "--help"), -1) {

@@ -23,7 +23,7 @@ import (
 // after a reload, show its own choice, and verify the history.
 func TestOldClientsWithSeveralReactions(t *testing.T) {
 	t.Parallel()
-	eachRelease(t, func(t *testing.T, old release) {
+	extendedReleases(t, func(t *testing.T, old release) {
 		if old.level < fsm.Level4 {
 			return // its SDKs have no timeline
 		}

@@ -41,6 +41,20 @@ func (r request) must(t *testing.T, c *clustertest.Cluster, n *clustertest.Node)
 	return answer
 }
 
+// expectation is a request with the status and a part of the body that its response must have.
+type expectation struct {
+	request
+	status int
+	shows  string
+}
+
+func (e expectation) check(t *testing.T, c *clustertest.Cluster, n *clustertest.Node) {
+	t.Helper()
+	if status, answer, err := ask(t, c, n, e.user, e.method, e.path, e.body); status != e.status || !strings.Contains(answer, e.shows) {
+		t.Errorf("%v returned %d %s %v, want %d and %s", e.request, status, answer, err, e.status, e.shows)
+	}
+}
+
 // level2Reads read all of that, each with something that its answer must show.
 var level2Reads = []struct {
 	user        chat.UserID

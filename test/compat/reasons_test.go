@@ -16,7 +16,7 @@ import (
 // rejections, and no replica stores their reasons before the upgrade is finalized.
 func TestRejectionsDuringUpgrade(t *testing.T) {
 	t.Parallel()
-	eachRelease(t, func(t *testing.T, old release) {
+	extendedReleases(t, func(t *testing.T, old release) {
 		t.Helper()
 		if old.level >= fsm.Level4 {
 			return // it stores the reasons itself

@@ -26,6 +26,14 @@ func newestRelease(t *testing.T, test func(*testing.T, release)) {
 	withReleases(t, all[len(all)-1:], test)
 }
 
+// extendedReleases is like [eachRelease], but leaves all releases to make check-extended. Use it if a test that CI runs would probably
+// notice the same fault, or if the test concerns only releases between the oldest and the newest.
+func extendedReleases(t *testing.T, test func(*testing.T, release)) {
+	t.Helper()
+	require.Extended(t)
+	withReleases(t, nil, test)
+}
+
 // withReleases runs a test in parallel with the releases in inCI, or with all of them in make check-extended. Their sources and binaries
 // are made once, and kept in the user's cache directory for all clones.
 func withReleases(t *testing.T, inCI []release, test func(*testing.T, release)) {
@@ -40,11 +48,15 @@ func withReleases(t *testing.T, inCI []release, test func(*testing.T, release)) 
 	})
 }
 
-// releaseAt returns the release that introduced a feature level, for a test of something that only this release does.
+// releaseAt builds the release that introduced a feature level, for a test of something that only this release does. It skips the test
+// except in make check-extended, so that CI builds no more than two releases.
 func releaseAt(t *testing.T, level fsm.Level) release {
 	t.Helper()
+	require.Extended(t)
 	all := releases(t)
-	return all[slices.IndexFunc(all, func(r release) bool { return r.level == level })]
+	old := all[slices.IndexFunc(all, func(r release) bool { return r.level == level })]
+	old.prepare(t)
+	return old
 }
 
 // prepare sets r.tree and r.binary, and builds the release if it is not in the cache.

@@ -10,15 +10,13 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/fsm"
-	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
 // TestBackupOfAReleaseOnThreeNodes restores each release's own backup with chatnode init, and then finalizes the upgrade.
 func TestBackupOfAReleaseOnThreeNodes(t *testing.T) {
 	t.Parallel()
-	require.Extended(t)
-	eachRelease(t, func(t *testing.T, old release) {
+	extendedReleases(t, func(t *testing.T, old release) {
 		t.Helper()
 		if old.level < fsm.Level2 {
 			return // it made no backups

@@ -10,6 +10,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -18,6 +19,7 @@ import (
 // only takes a preview away, and write into the saved messages.
 func TestReleasedClientsReadForwards(t *testing.T) {
 	t.Parallel()
+	require.Extended(t) // in CI, TestReleasedSDKsSeeEveryMessage reads and proves such entries
 	c := clustertest.Start(t, clustertest.Config{Groups: 1})
 	url, token := c.Nodes[0].URL(), c.Token(t, "ann")
 	ann, err := client.Dial(t.Context(), []string{url}, client.StaticToken(token), client.DefaultConfig())

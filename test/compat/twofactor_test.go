@@ -17,7 +17,7 @@ import (
 // A released CLI signs in as before until the account has a second factor, and then says why it cannot.
 func TestOldLoginWithSecondFactor(t *testing.T) {
 	t.Parallel()
-	withReleases(t, []release{releaseAt(t, fsm.Level6)}, func(t *testing.T, old release) {
+	extendedReleases(t, func(t *testing.T, old release) {
 		t.Helper()
 		if old.level < fsm.Level2 || old.level >= fsm.Level7 {
 			return // it has no accounts, or supports codes

@@ -10,6 +10,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
@@ -18,6 +19,7 @@ import (
 // release do not know their type.
 func TestReleasedSDKVerifies(t *testing.T) {
 	t.Parallel()
+	require.Extended(t) // in CI, TestReleasedSDKsSeeEveryMessage reads and proves such entries
 	c := clustertest.Start(t, clustertest.Config{Nodes: 3, Groups: 2})
 	sdk := dial(t, c, owner, c.Addrs()...)
 	if _, err := sdk.Create(t.Context(), client.Conversation{Conv: conversation, Title: "Tea"}); err != nil {

@@ -19,7 +19,7 @@ var stablePackages = []string{
 // same type and, for a constant, the same value.
 func TestReleasedSDK(t *testing.T) {
 	t.Parallel()
-	compareWithReleases(t, "go.txt", goAPI(t, root), func(released, current string) bool {
+	compareWithReleases(t, goListing, goAPI(t, root), func(released, current string) bool {
 		// A listing omits the value of a constant if a later release changed it.
 		return released == current || strings.HasPrefix(released, "const ") && strings.HasPrefix(current, released+" = ")
 	})

@@ -1,4 +1,4 @@
-// Package stableapi checks that the public Go packages and the TypeScript SDK still offer
+// Package stableapi checks that the public Go packages, the TypeScript SDK and the script tag still offer
 // everything that a release offered. Additions pass; a removal or a change fails.
 //
 // The directory testdata/VERSION holds what a release in test/compat/released.txt added to the API, one
@@ -17,6 +17,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/chatnode/chatnode/internal/testkit/releaselist"
 )
 
 const root = "../.."
@@ -80,40 +82,38 @@ func breakingChanges(released, current listing, compatible func(released, curren
 	return changes
 }
 
-// firstLevel is the feature level of the first release that has each listing file.
-var firstLevel = map[string]int{"go.txt": 1, "typescript.txt": 3}
+// listingFile describes one of the files in the directory of a release.
+type listingFile struct {
+	name       string
+	firstLevel int // the feature level of the first release that has the file
+	namesMin   int // the first release has at least this many names; fewer mean that they were not recognized
+}
+
+var (
+	goListing         = listingFile{name: "go.txt", firstLevel: 1, namesMin: 100}
+	typeScriptListing = listingFile{name: "typescript.txt", firstLevel: 3, namesMin: 100}
+	scriptTagListing  = listingFile{name: "script-tag.txt", firstLevel: 8, namesMin: 50}
+)
 
 // versionsWith returns the releases that must have a listing file, oldest first.
-func versionsWith(t *testing.T, file string) (versions []string) {
+func versionsWith(t *testing.T, file listingFile) (versions []string) {
 	t.Helper()
-	text, err := os.ReadFile(filepath.Join(root, "test", "compat", "released.txt"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	for line := range strings.Lines(string(text)) {
-		if strings.HasPrefix(line, "#") {
-			continue
-		}
-		var version, commit string
-		var level int
-		if _, err := fmt.Sscanln(line, &version, &commit, &level); err != nil {
-			t.Fatalf("released.txt: %q: %v", line, err)
-		}
-		if level >= firstLevel[file] {
-			versions = append(versions, version)
+	for _, r := range releaselist.All(t, root) {
+		if r.Level >= file.firstLevel {
+			versions = append(versions, r.Version)
 		}
 	}
 	return versions
 }
 
 // compareWithReleases compares current with the additions of each release.
-func compareWithReleases(t *testing.T, file string, current listing, compatible func(released, current string) bool) {
+func compareWithReleases(t *testing.T, file listingFile, current listing, compatible func(released, current string) bool) {
 	t.Helper()
 	for i, version := range versionsWith(t, file) {
 		t.Run(version, func(t *testing.T) {
-			added := readListing(t, version, file)
-			if i == 0 && len(added) < 100 { // later releases may add nothing
-				t.Fatalf("%s of %s has only %d names", file, version, len(added))
+			added := readListing(t, version, file.name)
+			if i == 0 && len(added) < file.namesMin { // later releases may add nothing
+				t.Fatalf("%s of %s has only %d names", file.name, version, len(added))
 			}
 			if changes := breakingChanges(added, current, compatible); len(changes) > 0 {
 				t.Errorf("programs written for %s or later may break. Restore these declarations, and deprecate them if they have a replacement:\n%s",
@@ -132,12 +132,12 @@ func TestWriteListings(t *testing.T) {
 	if err := os.Mkdir(dir, 0o755); err != nil { // fails for a release that already has listings
 		t.Fatal(err)
 	}
-	write := func(file string, l listing) {
+	write := func(file listingFile, l listing) {
 		for _, version := range versionsWith(t, file) {
 			if version == *newRelease {
 				break
 			}
-			l.subtract(readListing(t, version, file))
+			l.subtract(readListing(t, version, file.name))
 		}
 		var out strings.Builder
 		fmt.Fprintf(&out, "# What %s added to the stable API. Do not edit.\n", *newRelease)
@@ -146,10 +146,11 @@ func TestWriteListings(t *testing.T) {
 				out.WriteString(name + separator + description + "\n")
 			}
 		}
-		if err := os.WriteFile(filepath.Join(dir, file), []byte(out.String()), 0o644); err != nil {
+		if err := os.WriteFile(filepath.Join(dir, file.name), []byte(out.String()), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
-	write("go.txt", goAPI(t, *sourceTree))
-	write("typescript.txt", typeScriptAPI(t, filepath.Join(*sourceTree, "client", "ts")))
+	write(goListing, goAPI(t, *sourceTree))
+	write(typeScriptListing, typeScriptAPI(t, filepath.Join(*sourceTree, "client", "ts")))
+	write(scriptTagListing, scriptTagAPI(t, *sourceTree))
 }

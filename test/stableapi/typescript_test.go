@@ -16,7 +16,7 @@ import (
 // released declaration. Listings exist from 0.3.0 on.
 func TestReleasedTypeScriptSDK(t *testing.T) {
 	t.Parallel()
-	compareWithReleases(t, "typescript.txt", typeScriptAPI(t, filepath.Join(root, "client", "ts")), extendsDeclaration)
+	compareWithReleases(t, typeScriptListing, typeScriptAPI(t, filepath.Join(root, "client", "ts")), extendsDeclaration)
 }
 
 func TestExtendsDeclaration(t *testing.T) {

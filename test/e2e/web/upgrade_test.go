@@ -4,12 +4,19 @@ package web
 
 import (
 	_ "embed"
+	"encoding/json"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/client"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/testkit/releaselist"
 	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
@@ -22,13 +29,17 @@ var upgradeJS string
 func TestBrowserStorageSurvivesUpgrade(t *testing.T) {
 	require.Extended(t)
 	t.Parallel()
-	for _, old := range []clustertest.Release{
-		{Version: "v0.6.0", Commit: "a2d78167ebd455daca02ab9c8c1860f7b192116c", Repository: repository},
-		{Version: "v0.7.0", Commit: "5f7216fc01cb839f2c5cf5d5afd30c2bf9379163", Repository: repository},
-	} {
+	for _, r := range releaselist.All(t, repository) {
+		if fsm.Level(r.Level) < fsm.Level6 {
+			continue // the steps below do not fit their web clients
+		}
+		old := clustertest.Release{Version: r.Version, Commit: r.Commit, Repository: repository}
 		t.Run(old.Version, func(t *testing.T) {
 			t.Run("web client", func(t *testing.T) { upgradeWebClient(t, old) })
 			t.Run("SDK", func(t *testing.T) { upgradeSDK(t, old) })
+			if fsm.Level(r.Level) >= fsm.Level8 {
+				t.Run("script tag", func(t *testing.T) { upgradeScriptTag(t, old) })
+			}
 		})
 	}
 }
@@ -134,4 +145,51 @@ func upgradeSDK(t *testing.T, old clustertest.Release) {
 	if got := call[[]string](ann, "readBack"); !slices.Equal(got, want) {
 		t.Errorf("after the upgrade the SDK reads %q, want %q", got, want)
 	}
+}
+
+// upgradeScriptTag leaves a draft in the frame of a released script tag, and keeps the site's page open during the upgrade. The released
+// script then loads the current frame.
+func upgradeScriptTag(t *testing.T, old clustertest.Release) {
+	t.Helper()
+	mux := http.NewServeMux()
+	server := httptest.NewServer(mux)
+	t.Cleanup(server.Close)
+	site := strings.Replace(server.URL, "127.0.0.1", "localhost", 1) // another site than the node's
+	c, node := startRelease(t, old, "--origins", site)
+	nodeURL, token := node.URL(), c.Token(t, "bob")
+	mux.HandleFunc("POST /session", func(w http.ResponseWriter, _ *http.Request) {
+		_ = json.NewEncoder(w).Encode(map[string]string{"token": token, "conv": "help"})
+	})
+	mux.HandleFunc("GET /{$}", func(w http.ResponseWriter, _ *http.Request) {
+		_, _ = fmt.Fprintf(w, `<!doctype html><html lang="en"><title>Shop</title><link rel="icon" href="data:,">
+			<script src="%s/embed.js" data-session="/session" data-title="Support"></script>`, nodeURL)
+	})
+	dan := program(t, c, "dan")
+	defer func() { _ = dan.Close() }()
+	_, err := dan.Create(t.Context(), client.Conversation{Conv: "help", Kind: chat.Group, Members: []chat.Change{{User: "bob", Role: chat.Writer}}})
+	noError(t, err)
+
+	page := open(fullChromium(t), t, site+"/", laptop())
+	bob := page.openChat()
+	call[string](bob, "focused", "Message to Support")
+	call[bool](bob, "fill", talkBox, "A draft")
+	call[bool](bob, "key", talkBox, "Escape")
+	page.launcherSays("Open chat")
+	sendAs(t, dan, client.Message{Conv: "help", Text: "Are you there?"})
+	page.launcherSays("Open chat, 1 unread")
+	run[any](page, "chatnode.reset()") // removes the released frame
+
+	node.Stop(t)
+	node.Start(t)
+	c.WaitHealthy(t)
+	bob = page.openChat()
+	call[string](bob, "says", ".msg", "Are you there?")
+	call[string](bob, "holds", "A draft")
+	call[bool](bob, "key", talkBox, "Enter")
+	call[string](bob, "says", ".mine", "A draft")
+	page.launcherSays("Close chat")
+	call[bool](bob, "key", talkBox, "Escape")
+	page.launcherSays("Open chat")
+	sendAs(t, dan, client.Message{Conv: "help", Text: "Thank you"})
+	page.launcherSays("Open chat, 1 unread")
 }
