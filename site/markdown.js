@@ -31,6 +31,11 @@ markdown.core.ruler.push("site_links", ({ tokens, env }) => {
   for (const { token, attribute, target } of links(tokens)) token.attrSet(attribute, env.links?.[target] ?? target);
 });
 
+// The page's data also has the HTML of each diagram.
+const renderCode = /** @type {NonNullable<typeof markdown.renderer.rules.fence>} */ (markdown.renderer.rules.fence);
+markdown.renderer.rules.fence = (tokens, i, options, env, renderer) =>
+  isDiagram(tokens[i]) ? env.diagrams[tokens[i].content] : renderCode(tokens, i, options, env, renderer);
+
 markdown.renderer.rules.heading_close = (tokens, i) =>
   `<a class="anchor" href="#${tokens[i - 2].attrGet("id")}" aria-label="Link to this section"></a></${tokens[i].tag}>\n`;
 
@@ -44,6 +49,11 @@ markdown.renderer.rules.table_open = (tokens, start) => {
   return `<div class="table records" style="--columns: ${columns}"><table>\n`;
 };
 markdown.renderer.rules.table_close = () => "</table></div>\n";
+
+/** @param {Token} token */
+export function isDiagram(token) {
+  return token.type === "fence" && token.info.trim() === "mermaid";
+}
 
 /** @param {Token[]} inline */
 function plainText(inline) {

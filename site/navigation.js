@@ -1,35 +1,41 @@
-// Derives the site's navigation from the tables in docs/README.md.
+// Derives the site's navigation from docs/README.md: a second-level heading is a part of the manual, and each heading below it is a group of pages.
 import { headings, links, markdown } from "./markdown.js";
 
-/** @typedef {{target: string, text: string, topics: string}} Entry */
-/** @typedef {{part: string, name: string, entries: Entry[]}} Section */
+/** @typedef {{target: string, text: string, topics: string}} Row a link in the first column of a table */
 
-/** The first part is the default. Each other part is the section of docs/README.md, and the directory of docs, with its name. */
-export const partNames = ["Manual", "Reference", "Internals"];
-
-/** @param {string} name of a section or a directory */
-export function partNamed(name) {
-  return partNames.find((part) => part.toLowerCase() === name.toLowerCase());
+/**
+ * Returns the parts that have groups of pages.
+ * @param {string} index the text of docs/README.md
+ * @returns {{name: string, groups: {name: string, rows: Row[]}[]}[]}
+ */
+export function outline(index) {
+  const parts = sections(index, "##").map((part) => ({
+    name: part.name,
+    groups: sections(part.text, "###").map((group) => ({ name: group.name, rows: rows(group.text) })),
+  }));
+  return parts.filter((part) => part.groups.length > 0);
 }
 
 /**
- * Returns a section for each heading that has a table of pages. They follow a section with the other pages that the introduction links to.
- * @param {string} index the text of docs/README.md
- * @returns {Section[]}
+ * Splits a text at its headings of one level, and drops what precedes the first.
+ * @param {string} whole
+ * @param {string} marker such as ##
  */
-export function sections(index) {
-  const [introduction, ...rest] = index.split(/^(?=## )/m).map((text) => markdown.parse(text, {}));
-  const tables = rest.map((tokens) => {
-    const name = headings(tokens)[0].text;
-    // A row has three tokens for each cell. The first cell links to the pages, and the second lists their topics.
-    const entries = tokens.flatMap((token, i) =>
-      token.type === "tr_open" ? links([tokens[i + 2]]).map(({ target, text }) => ({ target, text, topics: tokens[i + 5].content })) : [],
-    );
-    return { part: partNamed(name) ?? partNames[0], name, entries };
-  });
-  const listed = new Set(tables.flatMap((table) => table.entries.map((entry) => entry.target)));
-  const entries = links(introduction)
-    .filter((link) => link.attribute === "href" && !listed.has(link.target))
-    .map(({ target, text }) => ({ target, text, topics: "" }));
-  return [{ part: partNames[0], name: "Getting started", entries }, ...tables].filter((section) => section.entries.length > 0);
+function sections(whole, marker) {
+  return whole
+    .split(new RegExp(`^(?=${marker} )`, "m"))
+    .filter((text) => text.startsWith(`${marker} `))
+    .map((text) => ({ name: headings(markdown.parse(text, {}))[0].text, text }));
+}
+
+/**
+ * @param {string} section
+ * @returns {Row[]}
+ */
+function rows(section) {
+  const tokens = markdown.parse(section, {});
+  // A row has three tokens for each cell. The first cell links to the pages, and the second lists their topics.
+  return tokens.flatMap((token, i) =>
+    token.type === "tr_open" ? links([tokens[i + 2]]).map(({ target, text }) => ({ target, text, topics: tokens[i + 5].content })) : [],
+  );
 }

@@ -1,7 +1,8 @@
-// Collects the pages of the site by following the links of the documentation, and rejects broken links.
+// Collects the pages of the site by following the links of the documentation, and rejects broken links and diagrams.
 import { posix } from "node:path";
-import { headings, links, markdown, relativeURL } from "./markdown.js";
-import { partNamed, partNames, sections } from "./navigation.js";
+import { drawDiagram } from "./diagrams.js";
+import { headings, isDiagram, links, markdown, relativeURL } from "./markdown.js";
+import { outline } from "./navigation.js";
 import { aliases, files, isGenerated, markdownOf, sdkDirectory } from "./sources.js";
 
 /**
@@ -9,15 +10,18 @@ import { aliases, files, isGenerated, markdownOf, sdkDirectory } from "./sources
  * @property {string} url relative to the site's root
  * @property {string} text Markdown
  * @property {string} title
- * @property {string} part
+ * @property {string} part whose menu the page shows
+ * @property {string} entry the URL of the menu entry that leads to the page, if there is one
  * @property {string} topics from docs/README.md
  * @property {boolean} declarations whether the page is part of the SDK's generated reference
  * @property {number} weight of the page's words in search results; 0 excludes the page
  * @property {import("./markdown.js").Heading[]} headings
  * @property {Record<string, string>} links the URL of each link target in the text
+ * @property {Record<string, string>} diagrams the HTML of each diagram in the text, by its source
  */
 
 const indexFile = "docs/README.md";
+const oldReleaseNotes = "docs/operations/older-releases.md";
 const external = /^([a-z][a-z0-9+.-]*:|\/\/)/i;
 
 /**
@@ -38,18 +42,19 @@ function sitePath(path) {
 }
 
 /**
- * Most people who search want a guide, so pages that repeat its words in passing count for less.
+ * Most people who search want a guide, so pages that repeat its words in passing count for less. Notes on old releases describe
+ * behavior that has changed since, so they do not count at all.
  * @param {string} path
  */
 function searchWeight(path) {
-  if (!path.endsWith(".md") || path === indexFile || path === `${sdkDirectory}/unexported.md`) return 0;
+  if (!path.endsWith(".md") || [indexFile, oldReleaseNotes, `${sdkDirectory}/unexported.md`].includes(path)) return 0;
   return isGenerated(path) || path.startsWith("docs/internals/") || path === "CHANGELOG.md" ? 0.3 : 1;
 }
 
 /**
  * @param {string} path
  * @param {string} text
- * @param {string} part unless the page's directory names another
+ * @param {string} part
  * @returns {Page}
  */
 function newPage(path, text, part) {
@@ -58,13 +63,48 @@ function newPage(path, text, part) {
     url: `${sitePath(path).replace(/(^|\/)README\.md$/, "$1index").replace(/\.md$/, "")}.html`,
     text,
     title: found[0]?.text ?? posix.basename(path),
-    part: partNamed(sitePath(path).split("/")[0]) ?? part,
+    part,
+    entry: "",
     topics: "",
     declarations: posix.dirname(path) === sdkDirectory,
     weight: searchWeight(path),
     headings: found,
     links: {},
+    diagrams: {},
   };
+}
+
+/**
+ * Assigns a page of the documentation that has no menu entry to a part. A page in the directory x belongs to the entry x/README.md
+ * or x.md, as the ADRs and the generated references do. Otherwise it shares the part of the other pages in its directory.
+ * @param {Page} page
+ * @param {Page[]} listed the pages that have an entry
+ */
+function placeUnlisted(page, listed) {
+  const directory = posix.dirname(page.url);
+  const parent = listed.find((other) => [`${directory}/index.html`, `${directory}.html`].includes(other.url));
+  const sibling = listed.find((other) => posix.dirname(other.url) === directory);
+  page.entry = parent?.url ?? "";
+  page.part = (parent ?? sibling ?? page).part;
+}
+
+/**
+ * Draws the diagrams of a page, and returns a problem for each that is faulty.
+ * @param {string} file
+ * @param {Page} page
+ * @param {import("./markdown.js").Token[]} tokens
+ */
+function drawDiagrams(file, page, tokens) {
+  const problems = [];
+  for (const { content, map } of tokens.filter(isDiagram)) {
+    try {
+      page.diagrams[content] = drawDiagram(content);
+    } catch (error) {
+      const line = (map?.[0] ?? 0) + 1;
+      problems.push(`${file}:${line} has a faulty diagram: ${/** @type {Error} */ (error).message}`);
+    }
+  }
+  return problems;
 }
 
 /** Returns the navigation of each part, the pages, and the URLs of the files to copy. */
@@ -81,22 +121,29 @@ export function collectSite() {
     return pages.get(path);
   };
 
-  const menus = sections(markdownOf(indexFile) ?? "").map(({ part, name, entries }) => ({
-    part,
-    name,
-    entries: entries.flatMap(({ target, text, topics }) => {
-      const page = external.test(target) ? undefined : add(resolve(target, indexFile).path, part);
-      if (!page) return [];
-      page.topics = topics;
-      return [{ url: page.url, text: /^[a-z]/.test(text) ? page.title : text }]; // lowercase text continues a sentence
-    }),
+  /** @type {(row: import("./navigation.js").Row, part: string) => {url: string, text: string}[]} */
+  const list = ({ target, text, topics }, part) => {
+    const page = external.test(target) ? undefined : add(resolve(target, indexFile).path, part);
+    if (!page) return [];
+    // The first part also points to pages of later parts, which is where they belong.
+    Object.assign(page, { part, entry: page.url, topics });
+    return [{ url: page.url, text: /^[a-z]/.test(text) ? page.title : text }]; // lowercase text continues a sentence
+  };
+
+  const parts = outline(markdownOf(indexFile) ?? "").map((part) => ({
+    name: part.name,
+    groups: part.groups.map(({ name, rows }) => ({ name, entries: rows.flatMap((row) => list(row, part.name)) })),
   }));
-  for (const file of files.filter((file) => /^docs\/.*\.md$/.test(file))) add(file, partNames[0]);
+  const listed = [...pages.values()];
+  for (const file of files.filter((file) => /^docs\/.*\.md$/.test(file))) add(file, parts[0].name);
 
   /** @type {string[]} */
   const problems = [];
   for (const [file, page] of pages) { // also visits the pages that the loop adds
-    for (const { target, attribute } of links(markdown.parse(page.text, {}))) {
+    if (file.startsWith("docs/") && !page.entry) placeUnlisted(page, listed);
+    const tokens = markdown.parse(page.text, {});
+    problems.push(...drawDiagrams(file, page, tokens));
+    for (const { target, attribute } of links(tokens)) {
       if (external.test(target)) {
         if (attribute === "src") problems.push(`${file} shows ${target} from another host: add the image to the repository`);
         continue;
@@ -117,8 +164,7 @@ export function collectSite() {
       }
     }
   }
-  if (problems.length > 0) throw new Error(`Correct these links:\n${problems.join("\n")}`);
+  if (problems.length > 0) throw new Error(`Correct these links and diagrams:\n${problems.join("\n")}`);
 
-  const parts = partNames.map((name) => ({ name, menus: menus.filter((menu) => menu.part === name) })).filter((part) => part.menus.length > 0);
   return { parts, pages: [...pages.values()], copies };
 }

@@ -24,8 +24,8 @@ func TestGuidesNameEveryClientFeature(t *testing.T) {
 		{name: "React Native", names: hooksAndComponents(t, sdk+"react-native/index.ts"), control: "ChatScreen", pages: "react*.md"},
 		{name: "Expo", names: hooksAndComponents(t, sdk+"expo/index.ts"), control: "ExpoChatProvider", pages: "react-native.md"},
 		{name: "features", names: keys(t, sdk+"react/settings.ts", "export interface Features {"), control: "voice", pages: "react-customization.md"},
-		{name: "slash commands", names: keys(t, commands, "export const commands = {"), control: "shrug", pages: "shortcuts.md", prefix: "/"},
-		{name: "aliases", names: firstGroups(`alias: "(\w+)"`, read(t, commands)), control: "msg", pages: "shortcuts.md", prefix: "/"},
+		{name: "slash commands", names: keys(t, commands, "export const commands = {"), control: "shrug", pages: "web-client.md", prefix: "/"},
+		{name: "aliases", names: firstGroups(`alias: "(\w+)"`, read(t, commands)), control: "msg", pages: "web-client.md", prefix: "/"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			if !slices.Contains(tt.names, tt.control) {

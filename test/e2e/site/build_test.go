@@ -12,7 +12,9 @@ import (
 
 const index = `# Index
 
-## Guides
+## Start
+
+### Guides
 
 | Page | Topics |
 |---|---|
@@ -53,6 +55,28 @@ func TestBrokenLinksFailTheBuild(t *testing.T) {
 		"links to README.md#missing, but docs/README.md has no such heading",
 		"links to ../data/secret, which is not in the repository",
 		"shows http://127.0.0.1/d.png from another host",
+	} {
+		if !strings.Contains(output, want) {
+			t.Errorf("the output lacks %q:\n%s", want, output)
+		}
+	}
+}
+
+// A page has a diagram with a syntax error, one without a text alternative, and one that would load an image from another host.
+func TestFaultyDiagramsFailTheBuild(t *testing.T) {
+	const described = "accTitle: Title\naccDescr: Description\n"
+	page := "# New\n"
+	for _, body := range []string{described + "a --> --> b", "a --> b", described + `a@{ img: "http://127.0.0.1/a.png" }`} {
+		page += "\n```mermaid\nflowchart TB\n" + body + "\n```\n"
+	}
+	dir, output, err := buildWith(t, page)
+	if _, statErr := os.Stat(filepath.Join(dir, "dist")); err == nil || statErr == nil {
+		t.Errorf("the build returned %v, want a failure and no site", err)
+	}
+	for _, want := range []string{
+		"docs/new.md:3 has a faulty diagram: Error at line 4",
+		"docs/new.md:10 has a faulty diagram: add accTitle and accDescr",
+		"docs/new.md:15 has a faulty diagram: move its links and images into the text",
 	} {
 		if !strings.Contains(output, want) {
 			t.Errorf("the output lacks %q:\n%s", want, output)

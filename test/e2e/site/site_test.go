@@ -108,6 +108,29 @@ func TestSearch(t *testing.T) {
 	}
 }
 
+// A newcomer searches with everyday words that many pages use in passing, and then for a term of an old release.
+func TestSearchRanksTheRightPageFirst(t *testing.T) {
+	b := open(t)
+	b.visit(t, "quickstart.html")
+	for query, want := range map[string]string{
+		"download":          "operations/install.html",
+		"mobile app":        "guides/web-client.html",
+		"https certificate": "operations/reverse-proxy.html",
+	} {
+		got := evaluate[[]string](t, b, fmt.Sprintf("reader.search(%q)", query))
+		if slices.Index(got, b.base+want) != 0 {
+			t.Errorf("%q finds %v, want %s first", query, got, want)
+		}
+	}
+	const heading = "Renamed CLI commands"
+	if !strings.Contains(read(t, built(t), oldReleaseNotes), heading) {
+		t.Fatalf("%s no longer has the heading %q: search for another", oldReleaseNotes, heading)
+	}
+	if got := evaluate[[]string](t, b, fmt.Sprintf("reader.search(%q)", heading)); slices.Contains(got, b.base+oldReleaseNotes) {
+		t.Errorf("%q finds the notes on old releases", heading)
+	}
+}
+
 // TestLayout opens each kind of page on a phone and on a desktop.
 func TestLayout(t *testing.T) {
 	b := open(t)
@@ -143,7 +166,7 @@ func TestLayout(t *testing.T) {
 		evaluate[any](t, b, `reader.search("backup")`)
 		show("search")
 		if device == "phone" {
-			b.visit(t, "quickstart.html")
+			b.visit(t, "guides/messages.html")
 			if !evaluate[bool](t, b, "reader.opensMenu()") {
 				t.Error("the Menu button does not open the menu")
 			}

@@ -28,6 +28,33 @@ const reader = {
     return header.scrollHeight > header.offsetHeight;
   },
 
+  /** Returns the entrances in the header, and the groups of the page's menu. URLs are absolute. */
+  navigation: () => ({
+    parts: [...document.querySelectorAll(".parts a")].map((link) => ({ name: link.textContent, url: link.href, current: link.hasAttribute("aria-current") })),
+    groups: [...document.querySelectorAll("#menu details")].map((group) => ({
+      name: group.querySelector("summary").textContent,
+      open: group.open,
+      urls: [...group.querySelectorAll("a")].map((link) => link.href),
+    })),
+  }),
+
+  /**
+   * Scrolls to one of the page's diagrams, and measures it.
+   * @param {number} index
+   */
+  diagram(index) {
+    const figure = document.querySelectorAll(".diagram")[index];
+    figure.scrollIntoView();
+    const labels = [...figure.querySelectorAll("text")];
+    const sizes = labels.map((label) => parseFloat(getComputedStyle(label).fontSize) * label.getScreenCTM().a);
+    return {
+      scrolls: figure.scrollWidth > figure.clientWidth,
+      smallestText: Math.min(...sizes),
+      textColors: [...new Set(labels.map((label) => getComputedStyle(label).fill))],
+      themeColors: [getComputedStyle(document.body).color, getComputedStyle(document.body).backgroundColor],
+    };
+  },
+
   /** Opens the menu on a phone, and reports whether that made it visible. */
   async opensMenu() {
     const before = driver.find("#menu");
