@@ -13,6 +13,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/wake"
+	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/node/peer"
 	"github.com/chatnode/chatnode/service/backup/tail"
 	"github.com/chatnode/chatnode/shard"
@@ -22,9 +23,6 @@ import (
 
 // BackupProgressPath is the endpoint that accepts a [tail.Progress] report and forwards it to all nodes.
 const BackupProgressPath = BackupPath + "/progress"
-
-// archivesFile is the file in the data directory that stores [Backups]. Older releases ignore it.
-const archivesFile = "backups.json"
 
 // Limits on the continuous backups that a node tracks.
 const (
@@ -59,7 +57,7 @@ var _ peer.Archives = (*Archives)(nil)
 // OpenArchives loads the backup progress stored in the data directory dir. Call it before the node's replicas start.
 func OpenArchives(dir *store.Dir, copies *Copies) *Archives {
 	a := &Archives{copies: copies, dir: dir, reads: make(chan struct{}, logReadsMax)}
-	text, err := dir.ReadFile(archivesFile)
+	text, err := dir.ReadFile(datadir.BackupsFile)
 	if err == nil {
 		err = json.Unmarshal(text, &a.known)
 	}
@@ -121,7 +119,7 @@ func (a *Archives) Progressed(text []byte) error {
 	if text, err = json.Marshal(known); err != nil {
 		return err
 	}
-	return a.dir.ReplaceFile(archivesFile, text)
+	return a.dir.ReplaceFile(datadir.BackupsFile, text)
 }
 
 // with returns a copy of b that includes the progress report p.

@@ -3,35 +3,24 @@ package datadir
 import (
 	"errors"
 	"fmt"
-	"io/fs"
 	"log/slog"
 	"path/filepath"
-	"slices"
-	"syscall"
 
 	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/internal/permanent"
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// ofCluster lists the entries of a data directory that belong to its cluster, apart from the identity file. Attachments are not among them,
-// because a recovered cluster needs them in the same place; see [KeepAttachments].
-var ofCluster = []string{
-	stateDir, segmentDir, pebbleDir, boltDir, SearchDir, mapFile, planFile, incarnationFile, identityCopyFile, lineageFile, clockFile, damageFile,
-	CertificateFile, "promises", "frontends", "backups.json", "scrub",
-}
-
-// Abandon applies the setting cluster.abandon to a data directory that is not open:
+// Abandon applies the setting cluster.abandon, whose value is `cluster`, to a data directory that is not open:
 //
 //   - If the directory belongs to that cluster, its data moves to [AbandonedDir], and the node is then like a new one.
 //   - If the setting is withdrawn before a restore or recovery has begun, the data moves back.
 //   - If it is withdrawn after the node has become part of a restored cluster, the data is deleted.
 //
-// The data is set aside once its identity file has moved, which is the last to go and the first to return.
+// A crash at any point leaves one of the states of [dirState], from which the next call continues.
 func Abandon(on store.Disk, path, cluster string, log *slog.Logger) (err error) {
 	on = on.OrLocal()
-	aside := filepath.Join(path, AbandonedDir)
-	if cluster == "" && !exists(on, aside) {
+	if cluster == "" && !exists(on, path, AbandonedDir) {
 		return nil
 	}
 	dir, err := store.OpenDamagedDir(on, path)
@@ -39,61 +28,96 @@ func Abandon(on store.Disk, path, cluster string, log *slog.Logger) (err error) 
 		return err
 	}
 	defer func() { err = errors.Join(err, dir.Close()) }()
-	id, known := dir.Identity()
-	old, complete := store.IdentityAt(on, aside)
-	switch {
-	case known && id.Cluster == cluster && complete:
-		return permanent.Error(fmt.Errorf("%s still has the data of cluster %s, which may include writes that cluster %s lacks: "+
-			"move it out of the data directory, or start the node once without cluster.abandon to delete it", aside, old.Cluster, cluster))
-	case known && id.Cluster == cluster:
-		log.Warn("setting the data of this node's cluster aside, as cluster.abandon requests", "cluster", cluster, "dir", aside)
-		return setAside(on, path, aside)
-	case known && !exists(on, aside):
+
+	status, aside := statusOf(dir), dir.Join(AbandonedDir)
+	namesCurrent, namesAbandoned := cluster == status.current, cluster == status.abandoned
+	switch status.state {
+	case dirNoCluster, dirRestoring:
+		// There is nothing to abandon, and a restore that has begun continues whatever the setting is.
+	case dirMember:
+		if namesCurrent {
+			return setAside(dir, log)
+		}
 		log.Warn("ignoring cluster.abandon, because this node belongs to another cluster: correct or remove the setting",
-			"abandon", cluster, "cluster", id.Cluster)
-		return nil
-	case !exists(on, aside) || !known && complete && (old.Cluster == cluster || exists(on, path, restoringFile)):
-		return nil
-	case !known || !exists(on, aside, identityFile) && !overlap(on, path, aside):
-		log.Warn("returning to the data that was set aside, because cluster.abandon no longer names its cluster", "dir", aside)
-		return takeBack(on, aside, path)
-	case complete && old.Cluster != cluster && IsRestored(id.Cluster):
-		log.Info("deleting the data of the abandoned cluster", "cluster", old.Cluster, "dir", aside)
-		return discardAbandoned(dir)
+			"abandon", cluster, "cluster", status.current)
+	case dirMoving:
+		if namesCurrent {
+			return setAside(dir, log)
+		}
+		return takeBack(dir, log)
+	case dirAbandoned:
+		if !namesAbandoned {
+			return takeBack(dir, log)
+		}
+	case dirReplaced:
+		if namesCurrent {
+			return refuseSecondCluster(status, aside)
+		}
+		if !namesAbandoned {
+			log.Info("deleting the data of the abandoned cluster", "cluster", status.abandoned, "dir", aside)
+			return discardAbandoned(dir)
+		}
+		warnOfKeptData(log, aside)
+	case dirTwoClusters:
+		if namesCurrent {
+			return refuseSecondCluster(status, aside)
+		}
+		warnOfKeptData(log, aside)
+	case dirWithRemnant:
+		if namesCurrent {
+			return setAside(dir, log)
+		}
+		warnOfKeptData(log, aside)
+	case dirOnlyRemnant:
+		return takeBack(dir, log)
 	}
-	log.Warn("the data of the abandoned cluster takes disk space and keeps deleted messages: remove cluster.abandon and restart the node to delete it",
-		"dir", aside)
 	return nil
 }
 
-// overlap reports whether both directories have data of a cluster, which an interrupted move never causes. A waiting node does create an
-// incarnation ID of its own.
-func overlap(on store.Disk, path, aside string) bool {
-	return slices.ContainsFunc(ofCluster, func(name string) bool {
-		return name != incarnationFile && exists(on, path, name) && exists(on, aside, name)
-	})
+// HasAbandoned reports whether the directory contains data that [Abandon] has set aside.
+func HasAbandoned(dir *store.Dir) bool { return exists(dir.Disk(), dir.Join(AbandonedDir)) }
+
+func refuseSecondCluster(status dirStatus, aside string) error {
+	return permanent.Error(fmt.Errorf("%s still has the data of cluster %s, which may include writes that cluster %s lacks: "+
+		"move it out of the data directory, or start the node once without cluster.abandon to delete it", aside, status.abandoned, status.current))
 }
 
-func setAside(on store.Disk, path, aside string) error {
-	if err := errors.Join(on.MkdirAll(aside, 0o700), disk.SyncDir(on, path)); err != nil {
-		return err
-	}
-	if err := moveAll(on, path, aside, ofCluster...); err != nil {
-		return err
-	}
-	return moveAll(on, path, aside, identityFile)
+func warnOfKeptData(log *slog.Logger, aside string) {
+	log.Warn("the data of the abandoned cluster takes disk space and keeps deleted messages: remove cluster.abandon and restart the node to delete it",
+		"dir", aside)
 }
 
-func takeBack(on store.Disk, aside, path string) error {
-	if err := moveAll(on, aside, path, identityFile); err != nil {
+// setAside leads through [dirMoving] to [dirAbandoned].
+func setAside(dir *store.Dir, log *slog.Logger) error {
+	on, aside := dir.Disk(), dir.Join(AbandonedDir)
+	id, _ := dir.Identity()
+	log.Warn("setting the data of this node's cluster aside, as cluster.abandon requests", "cluster", id.Cluster, "dir", aside)
+	if err := on.MkdirAll(aside, 0o700); err != nil {
 		return err
 	}
-	if err := moveAll(on, aside, path, ofCluster...); err != nil {
+	if err := disk.SyncDir(on, dir.Path()); err != nil {
+		return err
+	}
+	if err := moveAll(on, dir.Path(), aside, clusterEntries...); err != nil {
+		return err
+	}
+	return moveAll(on, dir.Path(), aside, store.IdentityFile)
+}
+
+// takeBack leads through [dirMoving] to [dirMember].
+func takeBack(dir *store.Dir, log *slog.Logger) error {
+	on, aside := dir.Disk(), dir.Join(AbandonedDir)
+	log.Warn("returning to the data that was set aside, because cluster.abandon no longer names its cluster", "dir", aside)
+	if err := moveAll(on, aside, dir.Path(), store.IdentityFile); err != nil {
+		return err
+	}
+	if err := moveAll(on, aside, dir.Path(), clusterEntries...); err != nil {
 		return err
 	}
 	return on.RemoveAll(aside)
 }
 
+// moveAll durably moves those of the entries that exist. It syncs the destination first, so that a power cut cannot lose an entry.
 func moveAll(on store.Disk, from, to string, names ...string) error {
 	for _, name := range names {
 		if !exists(on, from, name) {
@@ -103,58 +127,23 @@ func moveAll(on store.Disk, from, to string, names ...string) error {
 			return err
 		}
 	}
-	return errors.Join(disk.SyncDir(on, to), disk.SyncDir(on, from))
+	if err := disk.SyncDir(on, to); err != nil {
+		return err
+	}
+	return disk.SyncDir(on, from)
 }
 
-// discardAbandoned renames the directory first, because the remains of a deletion would look like an interrupted move.
+// discardAbandoned leads from [dirReplaced] to [dirMember]. It renames the directory first, because a half-deleted one could look like
+// [dirMoving].
 func discardAbandoned(dir *store.Dir) error {
 	if err := removeDiscarded(dir); err != nil {
 		return err
 	}
-	if err := errors.Join(dir.Disk().Rename(dir.Join(AbandonedDir), dir.Join(discardedDir)), disk.SyncDir(dir.Disk(), dir.Path())); err != nil {
+	if err := dir.Disk().Rename(dir.Join(AbandonedDir), dir.Join(discardedDir)); err != nil {
+		return err
+	}
+	if err := disk.SyncDir(dir.Disk(), dir.Path()); err != nil {
 		return err
 	}
 	return removeDiscarded(dir)
-}
-
-// HasAbandoned reports whether the directory contains data that [Abandon] has set aside.
-func HasAbandoned(dir *store.Dir) bool { return exists(dir.Disk(), dir.Join(AbandonedDir)) }
-
-// KeepAttachments gives the abandoned data hard links to the attachments in root, because a new cluster deletes those that it does not
-// reference. It reports false if root is on another file system, and does nothing if there is no such data.
-func KeepAttachments(dir *store.Dir, root string) (kept bool, _ error) {
-	on, target := dir.Disk(), filepath.Join(dir.Join(AbandonedDir), "files")
-	if !HasAbandoned(dir) || !exists(on, root) || exists(on, target) {
-		return true, nil
-	}
-	draft := target + ".new"
-	err := linkTree(on, root, draft)
-	if errors.Is(err, syscall.EXDEV) {
-		return false, on.RemoveAll(draft)
-	}
-	if err == nil {
-		err = errors.Join(on.Rename(draft, target), disk.SyncDir(on, filepath.Dir(target)))
-	}
-	return err == nil, err
-}
-
-func linkTree(on store.Disk, from, to string) error {
-	entries, err := disk.ReadDir(on, from)
-	if err = errors.Join(err, on.MkdirAll(to, 0o700)); err != nil {
-		return err
-	}
-	for _, e := range entries {
-		source, link := filepath.Join(from, e.Name()), filepath.Join(to, e.Name())
-		switch {
-		case e.Name() == "lost+found":
-		case e.IsDir():
-			err = linkTree(on, source, link)
-		default:
-			err = on.Pebble.Link(source, link)
-		}
-		if err != nil && !errors.Is(err, fs.ErrExist) {
-			return err
-		}
-	}
-	return disk.SyncDir(on, to)
 }

@@ -38,11 +38,11 @@ func TestAbandon(t *testing.T) {
 		}, "", "abandoned"},
 		{"interrupted and withdrawn", func(t *testing.T, path string) {
 			t.Helper()
-			os.Rename(filepath.Join(path, AbandonedDir, identityFile), filepath.Join(path, identityFile))
+			os.Rename(filepath.Join(path, AbandonedDir, store.IdentityFile), filepath.Join(path, store.IdentityFile))
 		}, "", "."},
 		{"interrupted", func(t *testing.T, path string) {
 			t.Helper()
-			os.Rename(filepath.Join(path, AbandonedDir, identityFile), filepath.Join(path, identityFile))
+			os.Rename(filepath.Join(path, AbandonedDir, store.IdentityFile), filepath.Join(path, store.IdentityFile))
 		}, "c-old", "abandoned"},
 		{"recovered", func(t *testing.T, path string) { t.Helper(); claim(t, path, "c-new-r") }, "c-old", "abandoned"},
 		{"recovered and withdrawn", func(t *testing.T, path string) { t.Helper(); claim(t, path, "c-new-r") }, "", ""},
@@ -133,7 +133,10 @@ func TestAbandonKeepsBothClusters(t *testing.T) {
 		t.Error("a second cluster was abandoned")
 	}
 	intact("abandoning the recovered cluster")
-	if err := errors.Join(os.Remove(filepath.Join(path, AbandonedDir, identityFile)), Abandon(store.Disk{}, path, "", log)); err != nil {
+	if err := os.Remove(filepath.Join(path, AbandonedDir, store.IdentityFile)); err != nil {
+		t.Fatal(err)
+	}
+	if err := Abandon(store.Disk{}, path, "", log); err != nil {
 		t.Fatal(err)
 	}
 	intact("an operator's interrupted deletion")

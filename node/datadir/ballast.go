@@ -36,7 +36,10 @@ func KeepBallast(dir *store.Dir, size, spare int64) error {
 		return err
 	}
 	_, err = io.CopyN(f, rand.NewChaCha8([32]byte{}), size) // random data, because zeros would use no space on a compressing file system
-	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
+	if err == nil {
+		err = f.Sync()
+	}
+	if err = errors.Join(err, f.Close()); err != nil {
 		return errors.Join(err, dir.Disk().Remove(path))
 	}
 	return nil

@@ -21,6 +21,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/webhook"
 	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/node/fdbudget"
+	"github.com/chatnode/chatnode/service/files"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/raftgroup"
 	"github.com/chatnode/chatnode/shard/store"
@@ -77,7 +78,7 @@ func Check(ctx context.Context, on store.Disk, path, storage, filesDir string) (
 		return r, err
 	}
 	defer func() { err = errors.Join(err, on.RemoveAll(scratch)) }()
-	c := checker{self: id.Node, dir: dir, scratch: scratch, filesDir: cmp.Or(filesDir, dir.Join("files"))}
+	c := checker{self: id.Node, dir: dir, scratch: scratch, filesDir: cmp.Or(filesDir, dir.Join(files.DefaultDir))}
 	kind, err := kindOf(dir, storage)
 	if err != nil {
 		return r, err
@@ -85,7 +86,8 @@ func Check(ctx context.Context, on store.Disk, path, storage, filesDir string) (
 	if c.Stores, err = openAt(on, c.place, Options{Kind: kind, Files: fdbudget.Share(fdbudget.Limit())}); err != nil {
 		return r, err
 	}
-	return r, errors.Join(c.check(ctx, &r), c.Close())
+	err = c.check(ctx, &r)
+	return r, errors.Join(err, c.Close())
 }
 
 // kindOf returns the name of the Raft log storage engine. If the argument `said` is set, kindOf validates and returns

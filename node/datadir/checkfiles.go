@@ -60,5 +60,8 @@ func matches(fsys disk.FS, path string, want files.Copy) (bool, error) {
 	defer f.Close()
 	sum := sha256.New()
 	n, err := io.Copy(sum, f)
-	return err == nil && n == want.Size && (want.Preview || chat.Hash(sum.Sum(nil)) == want.Sum), err
+	if err != nil || n != want.Size {
+		return false, err
+	}
+	return want.Preview || chat.Hash(sum.Sum(nil)) == want.Sum, nil
 }

@@ -57,7 +57,7 @@ func TestIdentityIsRestored(t *testing.T) {
 		t.Fatal(err)
 	}
 	wantID, want := begin(t, dir.Path())
-	for _, name := range []string{identityCopyFile, identityFile, incarnationFile} {
+	for _, name := range []string{identityCopyFile, store.IdentityFile, incarnationFile} {
 		eachFlip(t, dir.Join(name), func(at int) {
 			if id, got := begin(t, dir.Path()); id != wantID || got != want {
 				t.Fatalf("with byte %d of %s damaged the directory is %+v %x, want %+v %x", at, name, id, got, wantID, want)
@@ -66,7 +66,7 @@ func TestIdentityIsRestored(t *testing.T) {
 	}
 
 	// A directory that was emptied must not pass for the one that it was.
-	if err := errors.Join(os.Remove(dir.Join(identityFile)), os.Remove(dir.Join(incarnationFile))); err != nil {
+	if err := errors.Join(os.Remove(dir.Join(store.IdentityFile)), os.Remove(dir.Join(incarnationFile))); err != nil {
 		t.Fatal(err)
 	}
 	emptied, err := Open(store.LocalDisk(), dir.Path(), slog.New(slog.DiscardHandler))
@@ -114,7 +114,7 @@ func TestDamagedMapIsNotBelieved(t *testing.T) {
 
 func TestCorruptionDuringAStartSparesTheCopy(t *testing.T) {
 	t.Parallel()
-	for _, name := range []string{identityFile, incarnationFile} {
+	for _, name := range []string{store.IdentityFile, incarnationFile} {
 		dir := open(t)
 		if err := errors.Join(dir.Claim("c", "n1"), CopyIdentity(dir)); err != nil {
 			t.Fatal(err)

@@ -2,6 +2,8 @@
 // stores, the placement map, the bootstrap plan and the directory's incarnation ID. Package store manages the lock, identity
 // and watermark files.
 //
+// [Abandon] sets a cluster's data aside for a restore or recovery. dirstate.go names the states through which the directory then passes.
+//
 // Invariants:
 //
 //	D1  A directory is always opened with the Raft log storage engine that it was created with.

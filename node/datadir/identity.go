@@ -43,7 +43,7 @@ func (c *identityCopy) restore(on store.Disk, path string, log *slog.Logger) err
 	}
 	dir, err := store.OpenDamagedDir(on, path)
 	if errors.Is(err, store.ErrCorrupt) { // OpenDamagedDir reads only the identity file
-		if err = replace(identityFile, c.Identity); err == nil {
+		if err = replace(store.IdentityFile, c.Identity); err == nil {
 			dir, err = store.OpenDamagedDir(on, path)
 		}
 	}
@@ -69,7 +69,7 @@ func CopyIdentity(dir *store.Dir) error {
 		return err
 	}
 	id, _ := dir.Identity()
-	identity, err1 := dir.ReadFile(identityFile)
+	identity, err1 := dir.ReadFile(store.IdentityFile)
 	incarnation, err2 := dir.ReadFile(incarnationFile)
 	b, err3 := json.Marshal(identityCopy{Cluster: id.Cluster, Node: id.Node, Identity: identity, Incarnation: incarnation})
 	if err := errors.Join(err1, err2, err3); err != nil {
@@ -77,7 +77,9 @@ func CopyIdentity(dir *store.Dir) error {
 	}
 	kept, _ := readIdentityCopy(dir.Disk(), dir.Path())
 	_, intact := store.IdentityAt(dir.Disk(), dir.Path())
-	if kept.Cluster == id.Cluster && kept.Node == id.Node && (!intact || !bytes.Equal(kept.Incarnation, incarnation)) {
+	sameNode := kept.Cluster == id.Cluster && kept.Node == id.Node
+	damaged := !intact || !bytes.Equal(kept.Incarnation, incarnation)
+	if sameNode && damaged {
 		return nil // a file has become corrupt since the directory was opened, and the next start needs the copy
 	}
 	b = appendSummed(nil, b)

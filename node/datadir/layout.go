@@ -7,14 +7,17 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/disk"
+	"github.com/chatnode/chatnode/node/frontends"
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// Names of the files and subdirectories in a node's data directory.
+// Names of the files and subdirectories in a node's data directory. A package that this one can import declares its own names.
 const (
 	SearchDir        = "search"
-	RestoreDir       = "restore"   // the progress of an unfinished restore
-	AbandonedDir     = "abandoned" // see [Abandon]
+	RestoreDir       = "restore"      // the progress of an unfinished restore
+	AbandonedDir     = "abandoned"    // see [Abandon]
+	BackupsFile      = "backups.json" // the progress of backups, which package admin records
+	ScrubFile        = "scrub"        // the number of a recently verified table, which package jobs records
 	stateDir         = "state"
 	discardedDir     = "discarded"
 	segmentDir       = "log-segments"
@@ -23,12 +26,20 @@ const (
 	mapFile          = "map"
 	planFile         = "bootstrap.pending"
 	incarnationFile  = "incarnation"
-	identityFile     = "identity" // written by package store
 	identityCopyFile = "identity.copy"
 	lineageFile      = "lineage"
 	clockFile        = "clock"
 	damageFile       = "damaged"
 )
+
+// clusterEntries lists the entries that belong to the directory's cluster, and that [Abandon] therefore moves. It leaves out the identity
+// file, which moves separately, and the attachments, which a recovered cluster needs in the same place; see [KeepAttachments].
+//
+// A new entry belongs here unless it is valid in any cluster. TestAbandonLeavesNothingOfTheCluster lists those that stay.
+var clusterEntries = []string{
+	stateDir, segmentDir, pebbleDir, boltDir, SearchDir, mapFile, planFile, incarnationFile, identityCopyFile, lineageFile, clockFile, damageFile,
+	CertificateFile, store.PromiseFile, frontends.KeptFile, BackupsFile, ScrubFile,
+}
 
 // LogKinds returns the valid values of storage.log.
 func LogKinds() []string { return []string{"segment", "pebble", "bolt"} }

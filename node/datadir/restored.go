@@ -79,10 +79,19 @@ func WriteRestoring(dir *store.Dir, r Restoring) error {
 // DiscardRestored deletes the stores and journals of an unfinished restore. The journals go first, because they vouch for the stores.
 func DiscardRestored(dir *store.Dir) error {
 	on := dir.Disk()
-	if err := errors.Join(on.RemoveAll(dir.Join(RestoreDir)), disk.SyncDir(on, dir.Path()), DiscardStores(dir)); err != nil {
+	if err := on.RemoveAll(dir.Join(RestoreDir)); err != nil {
 		return err
 	}
-	return errors.Join(on.MkdirAll(dir.Join(RestoreDir), 0o700), disk.SyncDir(on, dir.Path()))
+	if err := disk.SyncDir(on, dir.Path()); err != nil {
+		return err
+	}
+	if err := DiscardStores(dir); err != nil {
+		return err
+	}
+	if err := on.MkdirAll(dir.Join(RestoreDir), 0o700); err != nil {
+		return err
+	}
+	return disk.SyncDir(on, dir.Path())
 }
 
 // StateBytes returns the size of the state store, which [DiscardRestored] deletes.
@@ -95,7 +104,10 @@ func EndRestoring(dir *store.Dir) error {
 	if _, err := dir.Disk().Stat(dir.Join(restoringFile)); errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
-	return errors.Join(dir.Disk().RemoveAll(dir.Join(RestoreDir)), dir.Disk().RemoveAll(dir.Join(restoringFile)))
+	if err := dir.Disk().RemoveAll(dir.Join(RestoreDir)); err != nil { // the record stays, so that the next call tries again
+		return err
+	}
+	return dir.Disk().RemoveAll(dir.Join(restoringFile))
 }
 
 func exists(on disk.FS, elem ...string) bool {

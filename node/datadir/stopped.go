@@ -26,7 +26,7 @@ type Stopped struct {
 // OpenStopped opens the data directory of a stopped node. The argument `among` is the number of directories that share
 // the open file limit. OpenStopped returns [store.ErrLocked] if the node is running.
 func OpenStopped(on store.Disk, path string, among int) (_ *Stopped, err error) {
-	if _, err := on.Stat(filepath.Join(path, identityFile)); err != nil {
+	if _, err := on.Stat(filepath.Join(path, store.IdentityFile)); err != nil {
 		return nil, chat.Plain("open", chat.Invalid, path+" is not the data directory of a node that has joined a cluster: "+err.Error(), err)
 	}
 	s := new(Stopped)

@@ -8,13 +8,13 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/shard/store"
 )
 
 const (
 	scrubFirst     = time.Minute // maximum delay before the first pass after a start
 	scrubSaveEvery = 5 * time.Minute
-	scrubFile      = "scrub" // in the data directory; contains the number of a recently verified table
 )
 
 // Scrub verifies the checksums of the state store's tables once per period. It saves its position during a long pass, so that a node
@@ -30,7 +30,7 @@ type Scrub struct {
 
 // Run scrubs until ctx is canceled.
 func (s *Scrub) Run(ctx context.Context) {
-	text, _ := s.Dir.ReadFile(scrubFile) // without a valid position, the pass starts at the first table
+	text, _ := s.Dir.ReadFile(datadir.ScrubFile) // without a valid position, the pass starts at the first table
 	position, _ := strconv.ParseUint(string(text), 10, 64)
 	complete := true // the last pass could read every table
 	for wait := min(scrubFirst, s.Every); mono.Sleep(ctx, wait); {
@@ -44,7 +44,7 @@ func (s *Scrub) Run(ctx context.Context) {
 				return
 			}
 			saved = mono.Now()
-			if err := s.Dir.ReplaceFile(scrubFile, strconv.AppendUint(nil, table, 10)); err != nil {
+			if err := s.Dir.ReplaceFile(datadir.ScrubFile, strconv.AppendUint(nil, table, 10)); err != nil {
 				s.Logger.Warn("failed to save the position of the scan for corruption, so a restart will repeat part of it", "err", err)
 			}
 		}})

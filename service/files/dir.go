@@ -30,6 +30,9 @@ type Options struct {
 	Clock       *clustertime.Clock    // nil means the system clock
 }
 
+// DefaultDir is the name of the attachment directory in a node's data directory, unless the setting files.dir moves it elsewhere.
+const DefaultDir = "files"
+
 // UnsentMax is the maximum number of unsent uploads, including previews, that one user may have on a node.
 const UnsentMax = 2000
 

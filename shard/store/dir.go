@@ -17,9 +17,9 @@ import (
 
 // The names within a data directory.
 const (
-	lockFile     = "LOCK"
-	identityFile = "identity"
-	promiseFile  = "promises"
+	LockFile     = "LOCK"
+	IdentityFile = "identity"
+	PromiseFile  = "promises"
 )
 
 // ErrLocked means another process has the data directory.
@@ -79,7 +79,7 @@ func (d *Dir) loadIdentity() error {
 	if err := disk.SyncDir(d.disk, d.path); err != nil {
 		return chat.E("open data directory", chat.Internal, "cannot sync the data directory to disk", err)
 	}
-	b, err := d.ReadFile(identityFile)
+	b, err := d.ReadFile(IdentityFile)
 	switch {
 	case err == nil:
 		if d.identity, err = readIdentity(b); err != nil {
@@ -97,7 +97,7 @@ func (d *Dir) loadIdentity() error {
 
 func (d *Dir) loadPromises() error {
 	d.promises = make(map[shard.GroupID]Watermark)
-	b, err := d.ReadFile(promiseFile)
+	b, err := d.ReadFile(PromiseFile)
 	switch {
 	case err == nil:
 		d.promises, err = readPromises(b)
@@ -135,7 +135,7 @@ func ReplaceFile(fsys disk.FS, dir, name string, content []byte) error {
 
 func lockDir(on Disk, path string) (io.Closer, error) {
 	const op = "open data directory"
-	lock, err := on.Lock(filepath.Join(path, lockFile))
+	lock, err := on.Lock(filepath.Join(path, LockFile))
 	switch _, unopened := errors.AsType[*fs.PathError](err); {
 	case err == nil:
 		return lock, nil

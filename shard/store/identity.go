@@ -31,7 +31,7 @@ func (d *Dir) Identity() (id Identity, ok bool) {
 // IdentityAt reads the identity of the data directory at path, which another process may be using. ok is false if there
 // is no readable identity.
 func IdentityAt(fsys disk.FS, path string) (id Identity, ok bool) {
-	b, err := disk.ReadFile(fsys, filepath.Join(path, identityFile))
+	b, err := disk.ReadFile(fsys, filepath.Join(path, IdentityFile))
 	if err != nil {
 		return Identity{}, false
 	}
@@ -55,7 +55,7 @@ func (d *Dir) Claim(cluster string, node shard.NodeID) error {
 		return chat.E("claim data directory", chat.Invalid, "the cluster ID and the node ID must each be 1 to 255 bytes long", nil)
 	}
 	id := Identity{Cluster: cluster, Node: node, Level: fsm.Level1}
-	if err := d.ReplaceFile(identityFile, id.appendTo(nil)); err != nil {
+	if err := d.ReplaceFile(IdentityFile, id.appendTo(nil)); err != nil {
 		return chat.E("claim data directory", chat.Internal, "cannot write the identity file of this node", err)
 	}
 	d.identity = id
@@ -72,7 +72,7 @@ func (d *Dir) Raise(to fsm.Level) error {
 	}
 	id := d.identity
 	id.Level = to
-	if err := d.ReplaceFile(identityFile, id.appendTo(nil)); err != nil {
+	if err := d.ReplaceFile(IdentityFile, id.appendTo(nil)); err != nil {
 		return chat.E("raise the feature level of the data directory", chat.Internal, "cannot write the identity file of this node", err)
 	}
 	d.identity = id

@@ -102,7 +102,7 @@ func (d *Dir) ForgetAll() error {
 }
 
 func (d *Dir) writePromises(next map[shard.GroupID]Watermark) error {
-	if err := d.ReplaceFile(promiseFile, appendPromises(nil, next)); err != nil {
+	if err := d.ReplaceFile(PromiseFile, appendPromises(nil, next)); err != nil {
 		return chat.E("write promises file", chat.Internal, "cannot write the promises file, which records the acknowledged Raft terms and indexes", err)
 	}
 	d.promises = next

@@ -75,7 +75,7 @@ type StorageDeps struct {
 
 // OpenStorage opens a node's attachment directory. The caller must run the returned reconciler.
 func OpenStorage(cfg Config, deps StorageDeps) (*files.Dir, *reconcile.Reconciler, error) {
-	root, volume := filepath.Join(deps.DataDir, "files"), deps.DataDir
+	root, volume := filepath.Join(deps.DataDir, files.DefaultDir), deps.DataDir
 	if cfg.Dir != "" {
 		root, volume = cfg.Dir, cfg.Dir
 		if err := claimDir(deps.Disk, root, deps.Cluster+" "+string(deps.Nodes.Self)+"\n"); err != nil {
