@@ -19,11 +19,11 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// RestorePath is the endpoint that takes a [rebuild.Order], and responds with one [rebuild.Event] per line. Like [InitPath], it exists only
+// RestorePath is the endpoint that takes a [rebuild.Spec], and responds with one [rebuild.Event] per line. Like [InitPath], it exists only
 // while the node is waiting for a cluster.
 const RestorePath = InitPath + "/restore"
 
-const orderBytesMax = 1 << 20
+const specBytesMax = 1 << 20
 
 // abandon applies the setting cluster.abandon before the data directory is opened.
 func (n *Node) abandon() error {
@@ -60,10 +60,10 @@ func (w *waitingRoom) newParticipant(record func() (shard.Node, error)) *rebuild
 }
 
 func (w *waitingRoom) serveRestore(rw http.ResponseWriter, r *http.Request) {
-	token, order := auth.Bearer(r.Header.Get("Authorization")), new(rebuild.Order)
+	token, spec := auth.Bearer(r.Header.Get("Authorization")), new(rebuild.Spec)
 	by, err := w.operator(token)
 	if err == nil {
-		err = json.NewDecoder(http.MaxBytesReader(rw, r.Body, orderBytesMax)).Decode(order)
+		err = json.NewDecoder(http.MaxBytesReader(rw, r.Body, specBytesMax)).Decode(spec)
 		if err != nil {
 			err = chat.E("restore", chat.Invalid, "the request is malformed: use chatnode init", err)
 		}
@@ -72,15 +72,15 @@ func (w *waitingRoom) serveRestore(rw http.ResponseWriter, r *http.Request) {
 		answerProblem(rw, token, err)
 		return
 	}
-	if len(order.Peers) == 0 {
-		order.Peers = slices.Concat(w.n.how.JoinPeers, w.n.how.Peers)
+	if len(spec.Peers) == 0 {
+		spec.Peers = slices.Concat(w.n.how.JoinPeers, w.n.how.Peers)
 	}
-	w.n.log.Info("coordinating a restore at an operator's request", "by", by, "recover", order.Recover, "nodes", len(order.Peers))
+	w.n.log.Info("coordinating a restore at an operator's request", "by", by, "recover", spec.Recover, "nodes", len(spec.Peers))
 	rw.Header().Set("Cache-Control", "no-store")
 	rw.Header().Set("Content-Type", "application/x-ndjson")
 	control, events := http.NewResponseController(rw), json.NewEncoder(rw)
 	_ = control.SetReadDeadline(time.Time{}) // if this fails, the request ends early, and the command resumes it
-	w.restore.Run(r.Context(), order, func(e *rebuild.Event) error {
+	w.restore.Run(r.Context(), spec, func(e *rebuild.Event) error {
 		return errors.Join(control.SetWriteDeadline(time.Now().Add(answerTimeout)), events.Encode(e), control.Flush())
 	})
 }

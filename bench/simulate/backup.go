@@ -121,7 +121,7 @@ func (r *run) checkRestore(ctx context.Context, at time.Time, groups int, onNode
 		return r.load.CheckSleepers(ctx, "http://"+m.Client())
 	}
 	if onNodes {
-		return r.restoreOnNodes(ctx, rebuild.Order{Dest: r.plan.backupDir, At: at, Groups: groups}, verify)
+		return r.restoreOnNodes(ctx, rebuild.Spec{Dest: r.plan.backupDir, At: at, Groups: groups}, verify)
 	}
 	m := r.cluster.AddMachine()
 	m.Install("recovered", simdisk.New())

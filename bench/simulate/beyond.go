@@ -217,33 +217,33 @@ func (r *run) checkRecovery(ctx context.Context) {
 		r.violate(ruleRecover, "%v", err)
 		return
 	}
-	left, kept := rebuild.Left{Dirs: paths, Disks: disks, RolledBack: true}, r.nodes
-	survivors, err := rebuild.OpenSurvivors(ctx, left)
+	options, kept := rebuild.RecoveryOptions{Dirs: paths, Disks: disks, RolledBack: true}, r.nodes
+	old, err := rebuild.OpenOldCluster(ctx, options)
 	if chat.CodeOf(err) == chat.Conflict {
 		r.cluster.Note("RECOVER", "%v", err)
 		kept = shuffled(rand.New(rand.NewPCG(r.plan.seed, 6)), r.nodes)
 		for _, p := range kept {
-			left.Prefer = append(left.Prefer, shard.NodeID(p.ID()))
+			options.Prefer = append(options.Prefer, shard.NodeID(p.ID()))
 		}
 		kept = kept[:1]
-		survivors, err = rebuild.OpenSurvivors(ctx, left)
+		old, err = rebuild.OpenOldCluster(ctx, options)
 	}
 	if err != nil {
 		r.violate(ruleRecover, "%v", err)
 		return
 	}
-	defer survivors.Close() //nolint:errcheck // the directories are not used again
-	r.cluster.Note("RECOVER", "prefer %v: %+v", left.Prefer, survivors.Findings)
+	defer old.Close() //nolint:errcheck // the directories are not used again
+	r.cluster.Note("RECOVER", "prefer %v: %+v", options.Prefer, old.Findings)
 	if r.plan.recoversInPlace() {
-		order := rebuild.Order{RolledBack: true, Prefer: left.Prefer}
-		r.require(ruleRecover, r.recoverInPlace(ctx, order, r.machines(), func(ctx context.Context, m *sim.Machine) error { return r.servesAll(ctx, m, kept) }))
+		spec := rebuild.Spec{RolledBack: true, Prefer: options.Prefer}
+		r.require(ruleRecover, r.recoverInPlace(ctx, spec, r.machines(), func(ctx context.Context, m *sim.Machine) error { return r.servesAll(ctx, m, kept) }))
 		return
 	}
 	m := r.cluster.AddMachine()
 	m.Install("recovered", simdisk.New())
 	ctx, cancel := context.WithTimeout(ctx, settleMax)
 	defer cancel()
-	_, err = rebuild.Build(ctx, survivors, r.rebuildOptions(m, 0))
+	_, err = rebuild.Build(ctx, old, r.rebuildOptions(m, 0))
 	if err == nil {
 		err = m.Start().AwaitReady(ctx)
 	}

@@ -65,14 +65,14 @@ func (r *run) checkRestoredLists(ctx context.Context, paths []string, disks stor
 	}
 	ctx, cancel := context.WithTimeout(ctx, settleMax)
 	defer cancel()
-	survivors, err := rebuild.OpenSurvivors(ctx, rebuild.Left{Dirs: paths, Disks: disks})
+	old, err := rebuild.OpenOldCluster(ctx, rebuild.RecoveryOptions{Dirs: paths, Disks: disks})
 	if err != nil {
 		return err
 	}
-	defer survivors.Close() //nolint:errcheck // the directories are not used again
+	defer old.Close() //nolint:errcheck // the directories are not used again
 	m := r.cluster.AddMachine()
 	m.Install("recovered", simdisk.New())
-	_, err = rebuild.Build(ctx, survivors, r.rebuildOptions(m, int(r.plan.seed%4)))
+	_, err = rebuild.Build(ctx, old, r.rebuildOptions(m, int(r.plan.seed%4)))
 	if err == nil {
 		err = m.Start().AwaitReady(ctx)
 	}

@@ -58,13 +58,13 @@ func (p *plan) recoversInPlace() bool { return rand.New(rand.NewPCG(p.seed, 21))
 type verifier func(context.Context, *sim.Machine) error
 
 // restoreOnNodes restores a backup onto one to five new machines.
-func (r *run) restoreOnNodes(ctx context.Context, order rebuild.Order, verify verifier) error {
+func (r *run) restoreOnNodes(ctx context.Context, spec rebuild.Spec, verify verifier) error {
 	rnd := rand.New(rand.NewPCG(r.plan.seed, 22))
 	nodes := make([]*sim.Machine, pick(rnd, 1, 2, 3, 3, 3, 4, 5))
 	for i := range nodes {
 		nodes[i] = r.cluster.AddMachine()
 	}
-	return r.rebuildOn(ctx, sim.Restoration{Order: order, Nodes: nodes, Seed: rnd.Uint64()}, verify)
+	return r.rebuildOn(ctx, sim.Restoration{Spec: spec, Nodes: nodes, Seed: rnd.Uint64()}, verify)
 }
 
 func (r *run) machines() (all []*sim.Machine) {
@@ -79,7 +79,7 @@ func (r *run) machines() (all []*sim.Machine) {
 func (r *run) recoverWithLostDisks(ctx context.Context, verify verifier) error {
 	rnd := rand.New(rand.NewPCG(r.plan.seed, 23))
 	nodes, lost := shuffled(rnd, r.machines()), min(pick(rnd, 0, 1, 1, 2, 2), r.cluster.Replicas()-1)
-	order := rebuild.Order{RolledBack: len(nodes)-lost > 1 || lost == 0} // otherwise the nodes may have a quorum, and would refuse
+	spec := rebuild.Spec{RolledBack: len(nodes)-lost > 1 || lost == 0} // otherwise the nodes may have a quorum, and would refuse
 	for _, m := range nodes[len(nodes)-lost:] {
 		r.cluster.Note("RESTORE", "%s has lost its disk", m.ID())
 		m.Install(m.ID(), simdisk.New())
@@ -87,14 +87,14 @@ func (r *run) recoverWithLostDisks(ctx context.Context, verify verifier) error {
 	if lost > 0 && len(nodes) > 3 && rnd.IntN(2) == 0 {
 		nodes = nodes[:len(nodes)-1]
 	}
-	return r.recoverInPlace(ctx, order, nodes, verify)
+	return r.recoverInPlace(ctx, spec, nodes, verify)
 }
 
 // recoverInPlace makes the stopped nodes abandon their cluster, and recovers it on them.
-func (r *run) recoverInPlace(ctx context.Context, order rebuild.Order, nodes []*sim.Machine, verify verifier) error {
+func (r *run) recoverInPlace(ctx context.Context, spec rebuild.Spec, nodes []*sim.Machine, verify verifier) error {
 	r.spare.Kill()
-	order.Recover, order.AcceptLoss = true, true
-	return r.rebuildOn(ctx, sim.Restoration{Order: order, Nodes: nodes, Seed: rand.New(rand.NewPCG(r.plan.seed, 24)).Uint64()}, verify)
+	spec.Recover, spec.AcceptLoss = true, true
+	return r.rebuildOn(ctx, sim.Restoration{Spec: spec, Nodes: nodes, Seed: rand.New(rand.NewPCG(r.plan.seed, 24)).Uint64()}, verify)
 }
 
 func (r *run) rebuildOn(ctx context.Context, how sim.Restoration, verify verifier) error {
@@ -102,7 +102,7 @@ func (r *run) rebuildOn(ctx context.Context, how sim.Restoration, verify verifie
 	how.Configure = func(cfg *node.Config) { cfg.ListIndex.Nodes = min(cfg.ListIndex.Nodes, 1) }
 	done, err := r.cluster.Restore(ctx, how)
 	counts := rebuildCounts{Restores: 1, Interruptions: done.Interruptions}
-	if how.Order.Recover {
+	if how.Spec.Recover {
 		counts.Restores, counts.Recoveries = 0, 1
 	}
 	r.mu.Lock()

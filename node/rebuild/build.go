@@ -3,15 +3,13 @@ package rebuild
 import (
 	"cmp"
 	"context"
-	"errors"
-	"fmt"
 	"log/slog"
 	"path/filepath"
 	"time"
 
-	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/service/backup"
+	"github.com/chatnode/chatnode/service/files"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
 )
@@ -36,12 +34,17 @@ type Options struct {
 
 func (o *Options) fill() {
 	o.Disk = o.Disk.OrLocal()
+	if o.Logger == nil {
+		o.Logger = slog.New(slog.DiscardHandler)
+	}
 	if o.Free == nil {
 		o.Free = o.Disk.FreeBytes
 	}
 }
 
-func (o *Options) filesRoot() string { return cmp.Or(o.FilesDir, filepath.Join(o.DataDir, "files")) }
+func (o *Options) filesRoot() string {
+	return cmp.Or(o.FilesDir, filepath.Join(o.DataDir, files.DefaultDir))
+}
 
 // Report describes the result of [Build].
 type Report struct {
@@ -66,86 +69,33 @@ func Build(ctx context.Context, src Source, o Options) (Report, error) {
 	return build(ctx, src, nil, o)
 }
 
-func build(ctx context.Context, src Source, later *backup.Deletions, o Options) (report Report, err error) {
+// build does the work of the phases plan, begin and commit for a single directory, and leaves the others to a coordinator.
+func build(ctx context.Context, src Source, later *backup.Deletions, o Options) (_ Report, err error) {
+	o.fill()
 	plan := &Plan{Cluster: datadir.NewRestoredID(""), From: src.Origin(), LeaveInBucket: o.LeaveInBucket}
-	if err := errors.Join(plan.setGroups(o.Groups), plan.setLater(later)); err != nil {
+	if err := plan.setGroups(o.Groups); err != nil {
 		return Report{}, err
 	}
-	var only []Machine
+	if later != nil {
+		if plan.Later, err = later.Groups(); err != nil {
+			return Report{}, err
+		}
+	}
+	c := &coordinator{log: o.Logger}
 	prepare := func(m Machine) error {
-		only = []Machine{m}
-		return plan.place(only, 1)
+		c.machines = []Machine{m}
+		return plan.place(c.machines, 1)
 	}
 	err = inNewDir(ctx, src, later, o, prepare, func(b *builder) (*datadir.Plan, error) {
-		c := newCoordinator(plan, only, b.nodes)
-		founding, err := c.run(ctx)
-		report = c.report
-		return founding, err
+		c.nodes = b.nodes
+		c.setPlan(plan)
+		if err := c.runPhases(ctx); err != nil {
+			return nil, err
+		}
+		return c.bootstrapPlan()
 	})
 	if err != nil {
 		return Report{}, err
 	}
-	return report, nil
-}
-
-// inNewDir lets prepare check the machine of an empty data directory, and calls fill with a builder for it. It then saves the bootstrap plan
-// that fill returns.
-func inNewDir(
-	ctx context.Context, src Source, later *backup.Deletions, o Options, prepare func(Machine) error, fill func(*builder) (*datadir.Plan, error),
-) error {
-	o.fill()
-	if err := cmp.Or(vacant(o.Disk, o.DataDir), vacant(o.Disk, o.FilesDir)); err != nil {
-		return err
-	}
-	made, err := backup.MakeDir(o.Disk, o.DataDir)
-	if err != nil {
-		remove(o.Disk, made)
-		return unusable(err)
-	}
-	dir, err := open(o.Disk, o.DataDir)
-	if err != nil {
-		remove(o.Disk, made)
-		return err
-	}
-	b := &builder{o: o, dir: dir, work: dir.Join(datadir.RestoreDir), src: src, later: later}
-	b.nodes = []caller{b}
-	if err = errors.Join(b.fillAlone(ctx, prepare, fill), dir.Close()); err != nil {
-		err = errors.Join(explain(err, o.DataDir), clean(o.Disk, o.DataDir), clean(o.Disk, o.FilesDir))
-		remove(o.Disk, made)
-	}
-	return err
-}
-
-func (b *builder) fillAlone(ctx context.Context, prepare func(Machine) error, fill func(*builder) (*datadir.Plan, error)) error {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	m, err := b.o.describe(shard.Node{ID: b.o.Node, Client: "unknown", Peer: "unknown", State: shard.Active}) // its start supplies the addresses
-	if err == nil {
-		err = prepare(m)
-	}
-	if err == nil {
-		err = b.open(ctx)
-	}
-	if err != nil {
-		return err
-	}
-	founding, err := fill(b)
-	if err = errors.Join(err, b.close(), b.o.Disk.RemoveAll(b.work)); err != nil {
-		return err
-	}
-	return datadir.PlanRestored(b.dir, b.o.Node, founding)
-}
-
-func explain(err error, path string) error {
-	if errors.Is(err, context.Canceled) && !store.IsNoSpace(err) {
-		return chat.Plain(op, chat.Canceled, "the command was interrupted and its partial output was removed: run it again", err)
-	}
-	return explainSpace(err, path)
-}
-
-func explainSpace(err error, path string) error {
-	if store.IsNoSpace(err) {
-		return chat.Plain(op, chat.DiskFull, fmt.Sprintf("no disk space is left in %s: free some space or use a directory on a larger disk", path), err)
-	}
-	return err
+	return c.report, nil
 }

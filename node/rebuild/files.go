@@ -70,13 +70,13 @@ func (b *builder) restoreFiles(ctx context.Context, state *store.GroupState, o F
 		if err := fetching.Wait(); err != nil {
 			return report, err
 		}
-		var moved []Write
+		var moved []Row
 		for i := range list {
 			report.add(&each[i])
 			if f := &list[i]; each[i].Files.Files > 0 && f.Where == rows.InBucket {
 				f.Where = rows.OnNodes
 				key := f.Key.Row(uint32(state.ID()))
-				moved = append(moved, Write{key, fsm.AppendChecksum(key, rows.Append(nil, f))})
+				moved = append(moved, Row{key, fsm.AppendChecksum(key, rows.Append(nil, f))})
 			}
 		}
 		if err := patch(state, moved); err != nil {

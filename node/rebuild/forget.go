@@ -22,7 +22,7 @@ func forgetOldCluster(g *store.GroupState) (err error) {
 	if g.Holding() == nil {
 		return nil
 	}
-	return patch(g, []Write{{Key: fsm.HoldingKey(uint32(g.ID()))}})
+	return patch(g, []Row{{Key: fsm.HoldingKey(uint32(g.ID()))}})
 }
 
 // dropRows deletes the first rows of a key range. It returns where to continue, or nil if the range was empty.
@@ -37,5 +37,8 @@ func dropRows(g *store.GroupState, lower, upper []byte) (next []byte, err error)
 	if err != nil || len(keys) == 0 {
 		return nil, err
 	}
-	return keys[len(keys)-1], b.Commit(g.Applied())
+	if err := b.Commit(g.Applied()); err != nil {
+		return nil, err
+	}
+	return keys[len(keys)-1], nil
 }

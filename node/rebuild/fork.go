@@ -15,10 +15,11 @@ import (
 // Raft's rule, that the later term wins, holds only while no node has forgotten anything. After a rollback, one election gives the
 // outdated copies a later term, and the entries that they lack may have been acknowledged. The replica that has writes beyond the fork
 // then wins. If both sides have writes, only the operator can choose.
-func (s *Survivors) pick(ctx context.Context, f *Finding, all []*replica) (best *replica, forked bool, _ error) {
-	rank := func(r *replica) uint { return uint(slices.Index(s.left.Prefer, r.node)) } // -1 sorts last
+func (c *OldCluster) pick(ctx context.Context, f *Finding, all []*replica) (best *replica, forked bool, _ error) {
+	rank := func(r *replica) uint { return uint(slices.Index(c.options.Prefer, r.node)) } // -1 sorts last
 	slices.SortStableFunc(all, func(a, b *replica) int { return cmp.Or(cmp.Compare(rank(a), rank(b)), b.Compare(&a.OfflineState)) })
-	rolledBack := s.left.RolledBack || len(s.Outdated()) > 0 || slices.ContainsFunc(all, func(r *replica) bool { return r.Diverged != "" })
+	diverged := slices.ContainsFunc(all, func(r *replica) bool { return r.Diverged != "" })
+	rolledBack := c.options.RolledBack || len(c.Outdated()) > 0 || diverged
 	best = all[0]
 	for _, r := range all[1:] {
 		how, err := relate(ctx, f.Group, best, r, rolledBack)
@@ -27,13 +28,15 @@ func (s *Survivors) pick(ctx context.Context, f *Finding, all []*replica) (best 
 			toPreferred, err = relate(ctx, f.Group, all[0], r, rolledBack)
 		}
 		forked = forked || how != continuous
+		isAhead := how == continuous && r.Compare(&best.OfflineState) > 0
+		losesToPreferred := toPreferred == conflicting && slices.Contains(c.options.Prefer, all[0].node)
 		switch {
 		case err != nil:
 			return nil, false, err
-		case how == continuous && r.Compare(&best.OfflineState) > 0, how == secondWrote:
+		case isAhead, how == secondWrote:
 			best = r
 		case how != conflicting, f.Group == shard.Meta: // the new cluster creates its own meta group
-		case slices.Contains(s.left.Prefer, best.node), toPreferred == conflicting && slices.Contains(s.left.Prefer, all[0].node):
+		case slices.Contains(c.options.Prefer, best.node), losesToPreferred:
 			f.Discarded = append(f.Discarded, r.node)
 		default:
 			return nil, false, refusal(chat.Conflict, "nodes %s and %s have different histories of Raft group %d, and each may have writes that the other "+
@@ -65,10 +68,14 @@ func relate(ctx context.Context, g shard.GroupID, a, b *replica, rolledBack bool
 	if a.Index > b.Index {
 		shorter, longer = b, a
 	}
-	switch shared, assumed := a.Shared(&b.OfflineState); {
-	case assumed && (longer.dir.outdated && !shorter.dir.outdated || shorter.Diverged != ""):
+	shared, assumed := a.Shared(&b.OfflineState)
+	onlyLongerIsOutdated := longer.dir.outdated && !shorter.dir.outdated
+	signsOfFork := onlyLongerIsOutdated || shorter.Diverged != ""
+	raftRuleHolds := !rolledBack || shared == shorter.Index
+	switch {
+	case assumed && signsOfFork:
 		return conflicting, nil
-	case a.Conflict(&b.OfflineState) == "" && (!rolledBack || shared == shorter.Index):
+	case a.Conflict(&b.OfflineState) == "" && raftRuleHolds:
 		return continuous, nil
 	case b.LastCommand <= shared:
 		return firstWrote, nil
@@ -79,8 +86,8 @@ func relate(ctx context.Context, g shard.GroupID, a, b *replica, rolledBack bool
 }
 
 // Outdated returns the directories that are known to lack something that their nodes have written.
-func (s *Survivors) Outdated() (paths []string) {
-	for _, d := range s.dirs {
+func (c *OldCluster) Outdated() (paths []string) {
+	for _, d := range c.dirs {
 		if d.outdated {
 			paths = append(paths, d.Path)
 		}

@@ -2,7 +2,6 @@ package rebuild
 
 import (
 	"context"
-	"errors"
 	"slices"
 
 	"github.com/chatnode/chatnode/fsm"
@@ -54,14 +53,6 @@ func loadAndSurvey(ctx context.Context, src Source, state *store.GroupState) (s 
 	return s, err
 }
 
-func withView(state *store.GroupState, use func(*store.View) error) error {
-	v, err := state.View()
-	if err != nil {
-		return err
-	}
-	return errors.Join(use(v), v.Close())
-}
-
 // claim identifies the copy from which a slot is restored.
 type claim struct {
 	Holder
@@ -82,7 +73,10 @@ func newClaims(from *Origin, surveys []Survey) *claims {
 		for i := range survey.Copies {
 			one := &survey.Copies[i]
 			for s := range one.Slots.All() {
-				if !c[s].found || one.Age >= c[s].age && (one.Age > 0 || one.Group == mapped[s]) {
+				// Among groups that never took part in a move, the placement map decides.
+				movedOrMapped := one.Age > 0 || one.Group == mapped[s]
+				replaces := one.Age >= c[s].age && movedOrMapped
+				if !c[s].found || replaces {
 					c[s] = claim{one.Holder, one.Age, true}
 				}
 			}
@@ -117,7 +111,8 @@ func (c *claims) intact(survey *Survey) bool {
 	final := &survey.Copies[len(survey.Copies)-1]
 	for s := range c {
 		superseded := final.Slots.Has(shard.Slot(s)) && c[s].age > 0 && c[s].Holder != final.Holder
-		if superseded || c[s].Group == final.Group && c[s].Until != 0 {
+		needsEarlierState := c[s].Group == final.Group && c[s].Until != 0
+		if superseded || needsEarlierState {
 			return false
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"log/slog"
+	"slices"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
@@ -18,23 +19,23 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// Remains describes a surviving data directory.
-type Remains struct {
+// OldDirInfo describes a surviving data directory.
+type OldDirInfo struct {
 	Path     string
 	Identity store.Identity
 	Ledger   transport.Ledger
 	Map      []byte // the encoded placement map; nil if there is no readable one
 }
 
-// keeper reads the replicas in a surviving data directory, which may be on another machine.
-type keeper interface {
-	examine(ctx context.Context, g shard.GroupID) (*Examined, error)
+// dirReader reads the replicas in a surviving data directory, which may be on another machine.
+type dirReader interface {
+	examine(ctx context.Context, g shard.GroupID) (*OldReplicaInfo, error)
 	// fork names a conversation that has different entries under the same sequence numbers in the other directory, or returns "".
-	fork(ctx context.Context, g shard.GroupID, other *survivor) (chat.ConvID, error)
+	fork(ctx context.Context, g shard.GroupID, other *oldDir) (chat.ConvID, error)
 }
 
-// Examined describes one surviving replica.
-type Examined struct {
+// OldReplicaInfo describes one surviving replica.
+type OldReplicaInfo struct {
 	State    raftgroup.PortableState // its Index is 0 if there is no replica
 	LogFirst uint64                  // the first index in its log; 0 if that is empty
 	Damage   string
@@ -49,12 +50,12 @@ type OldSize struct {
 	Unlinked    uint64 // the part of Disk that hard links cannot supply
 }
 
-// oldDir implements [keeper] for a directory on this machine.
-type oldDir struct{ *datadir.Stopped }
+// localDir implements [dirReader] for a directory on this machine.
+type localDir struct{ *datadir.Stopped }
 
-// openOldDir locks a directory. among is the number of directories that share the open file limit.
-func openOldDir(on store.Disk, path string, among int) (*oldDir, Remains, error) {
-	r := Remains{Path: path}
+// openLocalDir locks a directory. among is the number of directories that share the open file limit.
+func openLocalDir(on store.Disk, path string, among int) (*localDir, OldDirInfo, error) {
+	r := OldDirInfo{Path: path}
 	stopped, err := datadir.OpenStopped(on, path, among)
 	switch {
 	case errors.Is(err, store.ErrLocked):
@@ -72,11 +73,11 @@ func openOldDir(on store.Disk, path string, among int) (*oldDir, Remains, error)
 	if m, _ := stopped.Map(); m != nil {
 		r.Map = m.Append(nil)
 	}
-	return &oldDir{stopped}, r, nil
+	return &localDir{stopped}, r, nil
 }
 
-func (d *oldDir) examine(ctx context.Context, g shard.GroupID) (*Examined, error) {
-	e := new(Examined)
+func (d *localDir) examine(ctx context.Context, g shard.GroupID) (*OldReplicaInfo, error) {
+	e := new(OldReplicaInfo)
 	r, err := d.Replica(g)
 	if err == nil {
 		if d.Damage != nil {
@@ -122,7 +123,7 @@ func measure(ctx context.Context, r *datadir.Replica) (size OldSize, _ error) {
 	return size, err
 }
 
-func (d *oldDir) fork(_ context.Context, g shard.GroupID, other *survivor) (conv chat.ConvID, _ error) {
+func (d *localDir) fork(_ context.Context, g shard.GroupID, other *oldDir) (conv chat.ConvID, _ error) {
 	state, err := other.local.State.Group(g)
 	if err != nil {
 		return "", err
@@ -134,7 +135,7 @@ func (d *oldDir) fork(_ context.Context, g shard.GroupID, other *survivor) (conv
 	return conv, err
 }
 
-func (d *oldDir) forkFrom(g shard.GroupID, other fsm.Reader) (conv chat.ConvID, _ error) {
+func (d *localDir) forkFrom(g shard.GroupID, other fsm.Reader) (conv chat.ConvID, _ error) {
 	state, err := d.State.Group(g)
 	if err != nil {
 		return "", err
@@ -146,10 +147,51 @@ func (d *oldDir) forkFrom(g shard.GroupID, other fsm.Reader) (conv chat.ConvID, 
 	return conv, err
 }
 
-func (d *oldDir) snapshot(ctx context.Context, g shard.GroupID, to io.Writer) error {
+func (d *localDir) snapshot(ctx context.Context, g shard.GroupID, to io.Writer) error {
 	state, err := d.State.Group(g)
 	if err != nil {
 		return err
 	}
 	return copyState(ctx, state, to)
+}
+
+func (d *localDir) eachEntry(g shard.GroupID, after, last uint64, apply func(Entry) error) error {
+	log, err := d.Logs.Group(g)
+	if err != nil {
+		return err
+	}
+	return raftgroup.EachEntry(log, after, last, func(index, term uint64, batch []byte) error { return apply(Entry{index, term, batch}) })
+}
+
+// logBytesAtOnce limits the reply to a [LogRequest].
+const logBytesAtOnce = 4 << 20
+
+// readLog returns the first of the requested entries.
+func (d *localDir) readLog(r *LogRequest) (entries []Entry, _ error) {
+	const overheadBytes = 64 // of an entry in the reply
+	for after, size := r.After, 0; after < r.Last && size < logBytesAtOnce; after++ {
+		err := d.eachEntry(r.Group, after, after+1, func(e Entry) error {
+			size += len(e.Batch) + overheadBytes
+			e.Batch = slices.Clone(e.Batch)
+			entries = append(entries, e)
+			return nil
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+	return entries, nil
+}
+
+// remoteDir implements [dirReader] for the old data of another node.
+type remoteDir struct{ node caller }
+
+func (d remoteDir) examine(ctx context.Context, g shard.GroupID) (*OldReplicaInfo, error) {
+	reply, err := d.node.call(ctx, &Request{Examine: &g}, nil)
+	return reply.Examine, err
+}
+
+func (d remoteDir) fork(ctx context.Context, g shard.GroupID, other *oldDir) (chat.ConvID, error) {
+	reply, err := d.node.call(ctx, &Request{Fork: &ForkRequest{g, other.index}}, nil)
+	return reply.Fork, err
 }

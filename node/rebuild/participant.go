@@ -8,21 +8,22 @@ import (
 	"io"
 	"io/fs"
 	"net"
-	"os"
 	"path/filepath"
+	"slices"
 	"sync"
+	"time"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
-	"github.com/chatnode/chatnode/internal/disk"
+	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/node/datadir"
-	"github.com/chatnode/chatnode/service/backup"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// Participant lets a node that is waiting for a cluster take part in a restore or recovery. It keeps keys and credentials only in memory.
+// Participant lets a node that is waiting for a cluster take part in a restore or recovery. Every node has one, and the one
+// that receives the operator's command also coordinates. It keeps keys and credentials only in memory.
 type Participant struct {
 	Options      // without Node and Groups
 	Dir          *store.Dir
@@ -45,48 +46,44 @@ type Participant struct {
 	committed bool
 }
 
-// session is the state of one run of the command on one node.
-type session struct {
-	builder
-	id      string
-	own     shard.Node
-	ctx     context.Context //nolint:containedctx // ends all requests of the session
-	cancel  context.CancelFunc
-	running sync.WaitGroup
-	repo    *backup.Repository
-	remotes []*remote
-	begun   bool // the builder is open
-}
-
-// Opening starts a session, and ends any other. It writes nothing.
-type Opening struct {
-	Order  Order
-	Self   int            // the node's position in [Order.Peers]
-	Extent *backup.Extent // nil for the first node, which chooses it
-}
-
-// Opened is the reply to an [Opening].
-type Opened struct {
-	Machine Machine
-	Plan    *Plan    // that the node has begun to follow, if any
-	Remains *Remains // nil unless the order is a recovery, and the node has data of the old cluster
-
-	// These fields describe the backup.
-	From       *Origin
-	Points     string // identifies the restore point, and the latest state if its deletions are repeated
-	Extent     *backup.Extent
-	Later      map[shard.GroupID]shard.SlotSet
-	Increments int
-	Notes      []string
-}
-
 var errSuperseded = chat.Plain(op, chat.Conflict, "another chatnode init has taken over: wait for that command, or stop it and run this one again", nil)
+
+// Run coordinates a restore or recovery on all nodes of a spec, or resumes it. It ends with an event that has a failure or an outcome. Run stops
+// if send fails.
+func (p *Participant) Run(ctx context.Context, spec *Spec, send func(*Event) error) {
+	spec.Peers = slices.Compact(slices.Sorted(slices.Values(spec.Peers)))
+	events := &eventSender{write: send}
+	c := &coordinator{log: p.Logger, spec: spec, self: p, events: events}
+	ctx, cancel := context.WithCancel(ctx)
+	var reporting sync.WaitGroup
+	reporting.Go(func() {
+		defer cancel()
+		for mono.Sleep(ctx, time.Second) && events.send(c.progress.event()) == nil {
+		}
+	})
+	err := spec.validate()
+	if err == nil {
+		err = c.runPhases(ctx)
+	}
+	c.disconnect()
+	gone := ctx.Err() != nil
+	cancel()
+	reporting.Wait()
+	if err == nil {
+		_ = events.send(&Event{Outcome: c.outcome()}) // a caller that has gone repeats the command
+	} else if !gone {
+		_ = events.send(&Event{Failure: FailureOf(err)})
+	}
+}
 
 // Serve answers the requests on an authenticated connection until it is closed.
 func (p *Participant) Serve(ctx context.Context, c net.Conn) {
 	for payload := new(bytes.Buffer); ; {
+		if kind, err := readFrame(c, payload); err != nil || kind != frameJSON {
+			return
+		}
 		var r Request
-		if kind, err := readFrame(c, payload); err != nil || kind != frameJSON || json.Unmarshal(payload.Bytes(), &r) != nil {
+		if json.Unmarshal(payload.Bytes(), &r) != nil {
 			return
 		}
 		err := answer(ctx, c, func(ctx context.Context, stream io.Writer) (Reply, error) { return p.handle(ctx, c, &r, stream) })
@@ -106,7 +103,7 @@ func (p *Participant) handle(ctx context.Context, c net.Conn, r *Request, stream
 	case p.committed:
 		err = chat.Plain(op, chat.Unavailable, "the node is creating the cluster", nil)
 	case r.Open != nil:
-		reply.Opened, err = p.open(ctx, r.Session, r.Open)
+		reply.Open, err = p.open(ctx, r.Session, r.Open)
 	case s == nil:
 		err = chat.Plain(op, chat.Unavailable, "the node has restarted", nil)
 	case s.id != r.Session:
@@ -129,19 +126,6 @@ func (p *Participant) handle(ctx context.Context, c net.Conn, r *Request, stream
 	return reply, err
 }
 
-func (s *session) serve(ctx context.Context, r *Request, stream io.Writer, begun bool) (Reply, error) {
-	switch {
-	case r.File != nil:
-		return Reply{}, s.sendFile(*r.File, stream)
-	case s.old != nil && (r.Examine != nil || r.Fork != nil || r.Log != nil || r.Read != nil && r.Read.Old):
-		return s.serveOld(ctx, r)
-	case begun:
-		reply, err := s.call(ctx, r, stream)
-		return reply, explainSpace(err, s.o.DataDir)
-	}
-	return Reply{}, errUnknownRequest
-}
-
 // Close ends the session, and closes the stores. The connections of [Participant.Serve] must be closed first.
 func (p *Participant) Close() error {
 	p.mu.Lock()
@@ -149,27 +133,13 @@ func (p *Participant) Close() error {
 	return p.endSession()
 }
 
-func (p *Participant) endSession() (err error) {
+func (p *Participant) endSession() error {
 	s := p.session
-	p.session = nil
 	if s == nil {
 		return nil
 	}
-	s.cancel()
-	s.running.Wait()
-	for _, r := range s.remotes {
-		r.close()
-	}
-	if s.repo != nil {
-		s.repo.Close()
-	}
-	if s.old != nil {
-		err = s.old.Close()
-	}
-	if s.begun {
-		err = errors.Join(err, s.close())
-	}
-	return err
+	p.session = nil
+	return s.end()
 }
 
 func (p *Participant) connect(session string, peers []string) (remotes []*remote, nodes []caller) {
@@ -180,104 +150,67 @@ func (p *Participant) connect(session string, peers []string) (remotes []*remote
 	return remotes, nodes
 }
 
-func (p *Participant) open(ctx context.Context, id string, o *Opening) (_ *Opened, err error) {
+// open is a node's part in the phase check.
+func (p *Participant) open(ctx context.Context, id string, r *OpenRequest) (_ *OpenReply, err error) {
 	if err := p.endSession(); err != nil {
 		p.Logger.Warn("failed to close the stores of an interrupted restore", "err", err)
 	}
-	s := &session{builder: builder{o: p.Options, dir: p.Dir, self: o.Self}, id: id}
+	s := &session{builder: builder{o: p.Options, dir: p.Dir, self: r.Self}, id: id}
 	if s.own, err = p.Own(); err != nil {
 		return nil, err
 	}
 	s.o.fill()
 	s.o.Node = s.own.ID
 	s.ctx, s.cancel = context.WithCancel(context.WithoutCancel(ctx))
-	s.remotes, s.nodes = p.connect(id, o.Order.Peers)
+	s.remotes, s.nodes = p.connect(id, r.Spec.Peers)
 	p.session = s
-	out := new(Opened)
-	if out.Plan, err = readPlan(p.Dir); err != nil {
+
+	saved, err := readPlan(p.Dir)
+	if err != nil {
 		return nil, err
 	}
-	if o.Extent == nil && out.Plan != nil && out.Plan.Order == o.Order.Fingerprint() && !o.Order.StartOver {
-		o.Extent = out.Plan.Extent
+	reply := &OpenReply{Plan: saved}
+	resumes := saved != nil && saved.Fingerprint == r.Spec.Fingerprint() && !r.Spec.StartOver
+	if resumes && r.Extent == nil {
+		r.Extent = saved.Extent // backups that were added since must not change the restore point
 	}
-	if o.Order.Dest != "" {
-		if err := s.openBackup(ctx, o, out); err != nil {
+	if r.Spec.Dest != "" {
+		if err := s.openBackup(ctx, r, reply); err != nil {
 			return nil, err
 		}
 	}
-	if o.Order.Recover {
-		if out.Remains, err = s.openOld(); err != nil {
+	if r.Spec.Recover {
+		if reply.OldDir, err = s.openOldDir(); err != nil {
 			return nil, err
 		}
 	}
-	out.Machine, err = s.o.describe(s.own)
-	out.Machine.ReserveBytes, out.Machine.Level = p.ReserveBytes, uint32(fsm.LevelMax)
-	if err == nil && o.Order.StartOver && out.Plan != nil && out.Plan.Findings == nil { // a recovery has mostly hard links
-		err = s.countReusable(&out.Machine)
+	if reply.Machine, err = s.o.describe(s.own); err != nil {
+		return nil, err
 	}
-	return out, err
-}
-
-// countReusable adds the space of an unfinished restore to the free space. Its stores are deleted, and its attachments are used again.
-func (s *session) countReusable(m *Machine) error {
-	rows, errRows := datadir.StateBytes(s.dir)
-	var files uint64
-	var errFiles error
-	if !datadir.HasAbandoned(s.dir) {
-		files, errFiles = disk.TreeBytes(s.o.Disk, s.o.filesRoot())
-	}
-	m.FreeBytes += rows
-	if m.SeparateFiles {
-		m.FilesFree += files
-	} else {
-		m.FreeBytes += files
-	}
-	return errors.Join(errRows, errFiles)
-}
-
-// openBackup selects the restore point, which proves that the node can read and decrypt the backups.
-func (s *session) openBackup(ctx context.Context, o *Opening, out *Opened) (err error) {
-	getenv := func(name string) string {
-		if value, given := o.Order.Env[name]; given || o.Order.Env["AWS_ACCESS_KEY_ID"] != "" { // never mix two sets of credentials
-			return value
+	reply.Machine.ReserveBytes, reply.Machine.Level = p.ReserveBytes, uint32(fsm.LevelMax)
+	discardsSaved := saved != nil && r.Spec.StartOver
+	if discardsSaved && !saved.isRecovery() { // a recovery has mostly hard links
+		if err := s.countReusable(&reply.Machine); err != nil {
+			return nil, err
 		}
-		return os.Getenv(name)
 	}
-	note := func(text string) { s.o.Logger.Warn("reading the backup", "note", text) }
-	if s.repo, err = backup.Open(o.Order.Dest, backup.Options{Getenv: getenv, Identities: o.Order.Identities, Note: note}); err != nil {
-		return err
-	}
-	point, err := s.repo.PointIn(ctx, o.Order.At, o.Extent)
-	if err != nil {
-		return err
-	}
-	if s.src, err = FromBackup(point); err != nil {
-		return err
-	}
-	out.From, out.Extent, out.Increments, out.Notes = new(s.src.Origin()), point.Extent(), point.Increments, point.Warnings()
-	out.Points = point.Identity()
-	if o.Order.At.IsZero() || o.Order.UndoDeletions {
-		return nil
-	}
-	if s.later, err = point.LaterDeletions(ctx); err != nil {
-		return err
-	}
-	out.Points += " " + s.later.Identity()
-	out.Notes = append(out.Notes, s.later.Warnings()...)
-	out.Later, err = s.later.Groups()
-	return err
+	return reply, nil
 }
 
+// readPlan returns the plan that the node has saved, or nil.
 func readPlan(dir *store.Dir) (*Plan, error) {
 	record, err := datadir.ReadRestoring(dir)
 	if record == nil {
 		return nil, err
 	}
 	plan := new(Plan)
-	return plan, json.Unmarshal(record.Plan, plan)
+	if err := json.Unmarshal(record.Plan, plan); err != nil {
+		return nil, err
+	}
+	return plan, nil
 }
 
-// begin commits the node to a plan, and opens its stores. It discards what was written for another plan.
+// begin is a node's part in the phase begin: it saves the plan, and opens the stores. It discards what was written for another plan.
 func (p *Participant) begin(ctx context.Context, plan *Plan) error {
 	s := p.session
 	text, err := json.Marshal(plan)
@@ -307,11 +240,12 @@ func (p *Participant) begin(ctx context.Context, plan *Plan) error {
 	return err
 }
 
-func (p *Participant) commit(founding *datadir.Plan) error {
+// commit is the first node's part in the phase commit.
+func (p *Participant) commit(bootstrap *datadir.Plan) error {
 	if err := p.endSession(); err != nil {
 		return err
 	}
-	err := founding.Write(p.Dir.Disk(), p.Dir.Path())
+	err := bootstrap.Write(p.Dir.Disk(), p.Dir.Path())
 	p.committed = err == nil
 	return err
 }

@@ -1,6 +1,7 @@
 package rebuild
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -11,7 +12,7 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// progress counts the bytes of the replicas that are done. It is safe for concurrent use.
+// progress has the title of the current phase, and counts the bytes of the replicas that are done. It is safe for concurrent use.
 type progress struct {
 	mu      sync.Mutex // guards the fields below
 	title   string
@@ -21,14 +22,18 @@ type progress struct {
 	earlier uint64 // the part of done that an earlier run did
 }
 
-func newProgress(total uint64) *progress {
-	return &progress{title: "starting", total: total, started: time.Now()}
-}
-
-func (p *progress) begin(title string) {
+// enter shows the title of a phase, if it has one.
+func (p *progress) enter(next *phase) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.title = title
+	p.title = cmp.Or(next.title, p.title)
+}
+
+// start begins to count. Until then, the amount of work is unknown, and only the title is shown.
+func (p *progress) start(total uint64) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.title, p.total, p.started = "starting", total, time.Now()
 }
 
 func (p *progress) advance(bytes uint64, earlier bool) {
@@ -56,20 +61,21 @@ func (p *progress) event() *Event {
 	return &Event{Progress: line, Done: p.done}
 }
 
-// tickBytes is how much of a snapshot a builder has received for each byte that it streams in response to a [Job]. One job can take an hour.
+// tickBytes is how much of a snapshot a builder has received for each byte that it streams in response to a [RunRequest].
+// One request can take an hour.
 const tickBytes = 4 << 20
 
-// jobProgress turns the ticks of one job into progress.
-type jobProgress struct {
+// requestProgress turns the ticks of one [RunRequest] into progress.
+type requestProgress struct {
 	all  *progress
 	left uint64
 }
 
 // Write implements [io.Writer].
-func (j *jobProgress) Write(ticks []byte) (int, error) {
-	bytes := min(j.left, uint64(len(ticks))*tickBytes)
-	j.left -= bytes
-	j.all.advance(bytes, false)
+func (r *requestProgress) Write(ticks []byte) (int, error) {
+	bytes := min(r.left, uint64(len(ticks))*tickBytes)
+	r.left -= bytes
+	r.all.advance(bytes, false)
 	return len(ticks), nil
 }
 

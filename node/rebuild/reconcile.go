@@ -27,7 +27,7 @@ type Layout struct {
 // reconcile returns the writes that repair a Raft group's references to the others, which can be inconsistent because the data of each group
 // ends at a different time. It also moves cluster webhooks back to the ends of the slots that were restored to an earlier moment than the
 // webhook. It must therefore first run before the restore appends entries of its own, or the webhooks would skip those.
-func (b *builder) reconcile(ctx context.Context, g shard.GroupID, l *Layout) (_ []Write, _ Admin, err error) {
+func (b *builder) reconcile(ctx context.Context, g shard.GroupID, l *Layout) (_ []Row, _ Admin, err error) {
 	all := &allGroups{ctx: ctx, builder: b, Layout: l, views: map[shard.GroupID]*store.View{}}
 	defer func() {
 		for _, v := range all.views {
@@ -48,14 +48,14 @@ type allGroups struct {
 	ctx     context.Context //nolint:containedctx // the methods of fsm.Reader have no context parameter
 	builder *builder
 	views   map[shard.GroupID]*store.View // of the local groups that have been read
-	writes  []Write
+	writes  []Row
 }
 
 // readerOf returns the Raft group of a key.
 func (a *allGroups) readerOf(key []byte) (fsm.Reader, error) {
 	g := shard.GroupID(binary.BigEndian.Uint32(key))
 	if node := a.Nodes[g-1]; node != a.builder.self {
-		return remoteRows{a.ctx, a.builder.nodes[node], Read{Group: g}}, nil
+		return remoteRows{a.ctx, a.builder.nodes[node], ReadRequest{Group: g}}, nil
 	}
 	if a.views[g] == nil {
 		state, err := a.builder.stores.State.Group(g)
@@ -91,13 +91,13 @@ func (a *allGroups) Scan(lower, upper []byte, reverse bool, fn func(k, v []byte)
 
 // Set implements [user.Cluster].
 func (a *allGroups) Set(key, val []byte) error {
-	a.writes = append(a.writes, Write{bytes.Clone(key), append([]byte{}, val...)})
+	a.writes = append(a.writes, Row{bytes.Clone(key), append([]byte{}, val...)})
 	return nil
 }
 
 // Delete implements [user.Cluster].
 func (a *allGroups) Delete(key []byte) error {
-	a.writes = append(a.writes, Write{Key: bytes.Clone(key)})
+	a.writes = append(a.writes, Row{Key: bytes.Clone(key)})
 	return nil
 }
 
@@ -111,7 +111,7 @@ func (a *allGroups) Newest(conv chat.ConvID) (chat.Seq, chat.MsgNo, error) {
 	return h.Newest.Seq, h.Newest.MsgNo, err
 }
 
-// usersAtOnce limits the size of a [Members] request.
+// usersAtOnce limits the size of a [MembersRequest].
 const usersAtOnce = 10_000
 
 // Members implements [user.Cluster].
@@ -122,7 +122,7 @@ func (a *allGroups) Members(users []chat.UserID) (members []chat.UserID, _ error
 	}
 	for some := range slices.Chunk(users, usersAtOnce) {
 		for node, to := range a.builder.nodes {
-			reply, err := to.call(a.ctx, &Request{Members: &Members{some, groups[node]}}, nil)
+			reply, err := to.call(a.ctx, &Request{Members: &MembersRequest{some, groups[node]}}, nil)
 			if err != nil {
 				return nil, err
 			}
@@ -133,13 +133,7 @@ func (a *allGroups) Members(users []chat.UserID) (members []chat.UserID, _ error
 	return slices.Compact(members), nil
 }
 
-// Members asks which of the users are in a conversation of the given Raft groups.
-type Members struct {
-	Users  []chat.UserID
-	Groups []shard.GroupID
-}
-
-func (m *Members) in(s *store.State) (members []chat.UserID, _ error) {
+func (m *MembersRequest) in(s *store.State) (members []chat.UserID, _ error) {
 	for _, g := range m.Groups {
 		state, err := s.Group(g)
 		if err != nil {

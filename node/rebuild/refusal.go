@@ -20,27 +20,27 @@ type Consent struct {
 
 // Refusal returns an error if the recovery is unnecessary, is unsafe, or needs the operator's consent. `answers` reports whether an old node
 // may be running at a peer address.
-func (s *Survivors) Refusal(ctx context.Context, c Consent, answers func(ctx context.Context, addr string) bool) error {
+func (c *OldCluster) Refusal(ctx context.Context, consent Consent, answers func(ctx context.Context, addr string) bool) error {
 	start, include, more := "start them instead", "stop it and pass its directory too", "Pass the data directories of more nodes if you have any"
-	if s.inPlace {
+	if c.inPlace {
 		start, include = "restart them without --abandon instead", "restart it with --abandon, and list all nodes in --peer"
 		more = "Include more of the old nodes if you have any"
 	}
-	if s.Startable() {
+	if c.Startable() {
 		return refusal(chat.Conflict, "these nodes form a majority of every Raft group: %s, which loses no data.\n"+
 			"If the directories are older snapshots or copies, do not start them: use --rolled-back", start)
 	}
-	if !c.NoProbe {
-		if running := s.answering(ctx, answers); len(running) > 0 {
+	if !consent.NoProbe {
+		if running := c.answering(ctx, answers); len(running) > 0 {
 			return refusal(chat.Conflict, "a process is still listening at the peer address of %s.\n"+
 				"If it is a node of the old cluster, start the other nodes if together they form a majority. Otherwise %s.\n"+
 				"If it is an unrelated process, or this is a recovery test, use --no-probe", strings.Join(running, ", "), include)
 		}
 	}
-	if s.Complete() || c.AcceptLoss {
+	if c.Complete() || consent.AcceptLoss {
 		return nil
 	}
-	if s.backup == nil && len(s.origin.Lost) > 0 {
+	if c.backup == nil && len(c.origin.Lost) > 0 {
 		more += ", and use --backup for the Raft groups that have no surviving replica"
 	}
 	return refusal(chat.Conflict,
@@ -48,10 +48,10 @@ func (s *Survivors) Refusal(ctx context.Context, c Consent, answers func(ctx con
 }
 
 // answering returns the old nodes that may be running. Recovering meanwhile could cause a split brain, with users writing to both clusters.
-func (s *Survivors) answering(ctx context.Context, answers func(ctx context.Context, addr string) bool) []string {
-	found := make([]string, len(s.Map.Nodes))
+func (c *OldCluster) answering(ctx context.Context, answers func(ctx context.Context, addr string) bool) []string {
+	found := make([]string, len(c.Map.Nodes))
 	var all sync.WaitGroup
-	for i, n := range s.Map.Nodes {
+	for i, n := range c.Map.Nodes {
 		all.Go(func() {
 			if answers(ctx, n.Peer) {
 				found[i] = fmt.Sprintf("%s (%s)", n.ID, n.Peer)

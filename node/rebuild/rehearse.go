@@ -19,8 +19,8 @@ func Rehearse(ctx context.Context, src Source, o Options) (all datadir.Report, f
 	o.fill()
 	surveys, rehearsed, level := make([]Survey, plan.From.Groups), make([]rehearsal, plan.From.Groups), plan.From.Level
 	for i := range surveys {
-		if g := shard.GroupID(i + 1); plan.From.has(g) {
-			if err := rehearsed[i].run(ctx, src, o, plan, g, Step{Load: true}); err != nil {
+		if g := groupAt(i); plan.From.has(g) {
+			if err := rehearsed[i].run(ctx, src, o, plan, g, loadStep{}); err != nil {
 				return all, files, err
 			}
 			surveys[i], level = rehearsed[i].survey, max(level, rehearsed[i].survey.Level)
@@ -29,10 +29,10 @@ func Rehearse(ctx context.Context, src Source, o Options) (all datadir.Report, f
 	claims := newClaims(&plan.From, surveys)
 	all = datadir.Report{Node: o.Node, Cluster: plan.Cluster, Sound: true, Files: datadir.FileReport{Damaged: []string{}}}
 	for i := range surveys {
-		r, g := &rehearsed[i], shard.GroupID(i+1)
+		r, g := &rehearsed[i], groupAt(i)
 		slots := slotsOf(claims.table(), g)
 		if !claims.intact(&surveys[i]) {
-			if err := r.run(ctx, src, o, plan, g, Step{Assemble: &Assembly{claims.pieces(&plan.From, &slots), level}}); err != nil {
+			if err := r.run(ctx, src, o, plan, g, assembleStep{assembly: &Assembly{claims.pieces(&plan.From, &slots), level}}); err != nil {
 				return all, files, err
 			}
 		}
@@ -52,8 +52,8 @@ type rehearsal struct {
 	checked datadir.Report
 }
 
-func (r *rehearsal) run(ctx context.Context, src Source, o Options, plan *Plan, g shard.GroupID, first Step) error {
-	steps := []Step{first, {Files: &FileOptions{}}, {Adopt: []shard.NodeID{o.Node}}}
+func (r *rehearsal) run(ctx context.Context, src Source, o Options, plan *Plan, g shard.GroupID, first step) error {
+	steps := []step{first, filesStep{}, adoptStep{[]shard.NodeID{o.Node}}}
 	prepare := func(m Machine) error {
 		alone := &Plan{From: plan.From, Nodes: []shard.Node{m.Node}, Replicas: make([][]Replica, plan.From.Groups)}
 		alone.Replicas[g-1] = []Replica{{}}
@@ -63,7 +63,7 @@ func (r *rehearsal) run(ctx context.Context, src Source, o Options, plan *Plan, 
 		results := make([]Result, len(steps))
 		for i := range steps {
 			var err error
-			if results[i], err = b.run(ctx, &Job{g, steps[:i+1]}, io.Discard); err != nil {
+			if results[i], err = b.run(ctx, newRunRequest(g, steps[:i+1]), io.Discard); err != nil {
 				return nil, err
 			}
 		}

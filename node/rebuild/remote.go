@@ -10,7 +10,6 @@ import (
 	"io"
 	"net"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -18,60 +17,7 @@ import (
 	"github.com/chatnode/chatnode/internal/humanize"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/wake"
-	"github.com/chatnode/chatnode/node/datadir"
-	"github.com/chatnode/chatnode/service/files"
-	"github.com/chatnode/chatnode/shard"
 )
-
-// Request is a call to a node. Apart from Session, exactly one field is set.
-type Request struct {
-	Session string // identifies one run of the command; a later [Opening] ends it
-
-	Open   *Opening      `json:",omitempty"`
-	Begin  *Plan         `json:",omitempty"`
-	Commit *datadir.Plan `json:",omitempty"`
-
-	// These concern the new Raft groups.
-	Run     *Job     `json:",omitempty"`
-	Read    *Read    `json:",omitempty"`
-	Members *Members `json:",omitempty"`
-	Send    *Send    `json:",omitempty"`
-
-	// These concern the data of the old cluster.
-	Examine *shard.GroupID `json:",omitempty"`
-	Fork    *Fork          `json:",omitempty"`
-	Log     *LogRange      `json:",omitempty"`
-	File    *files.Copy    `json:",omitempty"`
-}
-
-// Reply is the response to a [Request].
-type Reply struct {
-	Failure  *Failure      `json:",omitempty"`
-	Opened   *Opened       `json:",omitempty"`
-	Result   Result        `json:",omitzero"`
-	Rows     []Write       `json:",omitempty"`
-	Members  []chat.UserID `json:",omitempty"`
-	Examined *Examined     `json:",omitempty"`
-	Fork     chat.ConvID   `json:",omitempty"`
-	Entries  []Entry       `json:",omitempty"`
-}
-
-var errUnknownRequest error = chat.Plain(op, chat.UnsupportedVer, "the request is unknown: run the same version of chatnode on all nodes", nil)
-
-// Failure is an error for another process. Only operators see it, so it includes the cause.
-type Failure struct {
-	Code chat.Code `json:"code"`
-	Text string    `json:"text"`
-}
-
-// FailureOf converts an error.
-func FailureOf(err error) *Failure {
-	code := chat.CodeOf(err)
-	return &Failure{code, strings.ReplaceAll(humanize.Of(err), " ("+string(code)+")", "")}
-}
-
-// Err is the inverse of [FailureOf].
-func (f *Failure) Err() error { return chat.Plain(op, f.Code, f.Text, nil) }
 
 // caller sends requests to one node. Snapshots and attachments are written to stream.
 type caller interface {
@@ -112,7 +58,8 @@ func readFrame(r io.Reader, payload *bytes.Buffer) (kind byte, _ error) {
 		return 0, err
 	}
 	size := binary.BigEndian.Uint32(head[1:])
-	if size > frameBytesMax || head[0] != frameJSON && head[0] != frameData {
+	knownKind := head[0] == frameJSON || head[0] == frameData
+	if size > frameBytesMax || !knownKind {
 		return 0, errors.New("malformed frame")
 	}
 	payload.Reset()
@@ -165,12 +112,17 @@ func (r *remote) call(ctx context.Context, req *Request, stream io.Writer) (repl
 	}
 	stop := context.AfterFunc(ctx, func() { c.Close() })
 	defer func() {
-		if !stop() || err != nil && reply.Failure == nil || !r.release(c) {
+		canceled := !stop()
+		readWholeResponse := err == nil || reply.Failure != nil
+		if canceled || !readWholeResponse || !r.release(c) {
 			c.Close()
 		}
 	}()
 	req.Session = r.session
-	if err := errors.Join(c.SetDeadline(time.Now().Add(silenceMax)), writeJSON(c, req)); err != nil {
+	if err := c.SetDeadline(time.Now().Add(silenceMax)); err != nil {
+		return reply, r.unavailable(ctx, err)
+	}
+	if err := writeJSON(c, req); err != nil {
 		return reply, r.unavailable(ctx, err)
 	}
 	for payload := new(bytes.Buffer); ; {

@@ -50,7 +50,7 @@ func TestRemoteScansEqualLocalOnes(t *testing.T) {
 		check(t, b.Set(key(n), fmt.Append(nil, n)))
 	}
 	check(t, b.Commit(1, 1))
-	remote := remoteRows{t.Context(), reader{s}, Read{Group: 1}}
+	remote := remoteRows{t.Context(), reader{s}, ReadRequest{Group: 1}}
 	for _, reverse := range []bool{false, true} {
 		scan := func(r fsm.Reader) (all []string) {
 			check(t, r.Scan(key(1), key(9), reverse, func(k, v []byte) (bool, error) {
@@ -85,12 +85,13 @@ func TestSlotsFollowTheirRows(t *testing.T) {
 	}
 }
 
-func TestProgressWithinAJob(t *testing.T) {
+func TestProgressWithinARequest(t *testing.T) {
 	t.Parallel()
-	all := newProgress(100 * tickBytes)
-	job := &jobProgress{all, 40 * tickBytes}
-	tick := &ticker{to: job}
-	for _, want := range []string{": 30% of", ": 40% of"} { // the job is larger than its estimate
+	all := new(progress)
+	all.start(100 * tickBytes)
+	request := &requestProgress{all, 40 * tickBytes}
+	tick := &ticker{to: request}
+	for _, want := range []string{": 30% of", ": 40% of"} { // the request is larger than its estimate
 		for range 60 {
 			tick.Write(make([]byte, tickBytes/2))
 		}

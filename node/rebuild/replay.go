@@ -119,16 +119,16 @@ func (r replayer) add(cmd fsm.Command) error {
 	return r.apply(Entry{Index: index + 1, Term: max(term, 1), Batch: w.Finish(fsm.Stamp{TimeMS: time.Now().UnixMilli()})})
 }
 
-// reserveOrphans returns the errands that reserve the names of a Raft group's members whose accounts were in lost slots. Otherwise anyone
+// reserveOrphans returns the commands that reserve the names of a Raft group's members whose accounts were in lost slots. Otherwise anyone
 // could register such a name and read that user's conversations.
-func reserveOrphans(state *store.GroupState, lost *shard.SlotSet) (all []backup.Errand, _ error) {
+func reserveOrphans(state *store.GroupState, lost *shard.SlotSet) (all []backup.RoutedCommand, _ error) {
 	var last chat.UserID
 	g := uint32(state.ID())
 	err := withView(state, func(v *store.View) error {
 		return v.Scan(fsm.AppendPrefix(nil, g, fsm.AreaMark), fsm.AppendPrefix(nil, g, fsm.AreaMark+1), false, func(key, _ []byte) (bool, error) {
 			if u, _, ok := fsm.CutUser(key[fsm.GroupBytes+1:]); ok && string(u) != string(last) {
 				if last = chat.UserID(u); lost.Has(shard.SlotOfBytes(u)) && user.ValidName(last) {
-					all = append(all, backup.NewErrand(string(last), "", user.Register{User: last}))
+					all = append(all, backup.NewRoutedCommand(string(last), "", user.Register{User: last}))
 				}
 			}
 			return true, nil

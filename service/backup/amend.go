@@ -19,32 +19,32 @@ func newMachine(g shard.GroupID) fsm.Machine {
 	return fsm.New(uint32(g), conv.New(), user.New(), move.New(), webhook.New())
 }
 
-// Errand is a command that the restore of one Raft group needs in another.
-type Errand struct {
+// RoutedCommand is a command that the restore of one Raft group needs in another.
+type RoutedCommand struct {
 	Slot    shard.Slot
 	Command []byte
 	Revokes string // what the command revokes; if empty, its rejection does not matter
-	Last    bool   // it must follow the errands without this flag
+	Last    bool   // it must follow the commands without this flag
 }
 
-// NewErrand returns an errand for the Raft group of a key.
-func NewErrand(key, revokes string, c fsm.Command) Errand {
-	return Errand{Slot: shard.SlotOf(key), Command: fsm.Encode(nil, c), Revokes: revokes}
+// NewRoutedCommand returns a command for the Raft group of a key.
+func NewRoutedCommand(key, revokes string, c fsm.Command) RoutedCommand {
+	return RoutedCommand{Slot: shard.SlotOf(key), Command: fsm.Encode(nil, c), Revokes: revokes}
 }
 
-// SortErrands returns the errands of each Raft group in the order in which they must run. slots has the group of each slot.
-func SortErrands(all []Errand, slots []shard.GroupID) map[shard.GroupID][]Errand {
-	sorted := map[shard.GroupID][]Errand{}
+// RoutedByGroup returns the commands of each Raft group in the order in which they must run. slots has the group of each slot.
+func RoutedByGroup(all []RoutedCommand, slots []shard.GroupID) map[shard.GroupID][]RoutedCommand {
+	sorted := map[shard.GroupID][]RoutedCommand{}
 	for _, last := range []bool{false, true} {
-		for _, e := range slices.DeleteFunc(slices.Clone(all), func(e Errand) bool { return e.Last != last }) {
+		for _, e := range slices.DeleteFunc(slices.Clone(all), func(e RoutedCommand) bool { return e.Last != last }) {
 			sorted[slots[e.Slot]] = append(sorted[slots[e.Slot]], e)
 		}
 	}
 	return sorted
 }
 
-// RunErrands applies commands to a restored Raft group.
-func RunErrands(state *store.GroupState, list []Errand) (_ Amendment, err error) {
+// ApplyRouted applies commands to a restored Raft group.
+func ApplyRouted(state *store.GroupState, list []RoutedCommand) (_ Amendment, err error) {
 	a := newAmending(state, time.Now)
 	for i := 0; i < len(list) && err == nil; i++ {
 		if e := list[i]; e.Revokes != "" {

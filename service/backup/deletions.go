@@ -59,8 +59,8 @@ func (r *Repeated) Add(more Repeated) {
 // Amendment is the result of changing one restored Raft group.
 type Amendment struct {
 	Repeated
-	Notes   []string // for the operator
-	Errands []Errand
+	Notes  []string        // for the operator
+	Routed []RoutedCommand `json:"Errands"` // for other Raft groups
 
 	// Seen has the slots of which each compared group has data. The restored groups of these slots must be compared with it too.
 	Seen map[shard.GroupID]shard.SlotSet
@@ -223,7 +223,7 @@ func (c *comparison) deletedUsers(context.Context) error {
 func (c *comparison) blockImports(u chat.UserID) error {
 	later, err := user.ReadImported(c.later, c.laterGroup, u)
 	for _, hash := range later.Aliases {
-		c.Errands = append(c.Errands, NewErrand(hash, "", user.ClaimHandle{Handle: hash, User: user.OriginHashOwner})) // as the deletion job does
+		c.Routed = append(c.Routed, NewRoutedCommand(hash, "", user.ClaimHandle{Handle: hash, User: user.OriginHashOwner})) // as the deletion job does
 	}
 	return err
 }

@@ -156,10 +156,10 @@ func repeat(t *testing.T, pt *Point, groups ...*store.GroupState) (sum Repeated)
 	later, spread := must(pt.LaterDeletions(t.Context())), shard.Spread(len(groups))
 	scratch := &LaterState{Disk: store.LocalDisk(), Dir: t.TempDir()}
 	defer scratch.Close()
-	var errands []Errand
+	var routed []RoutedCommand
 	record := func(a Amendment) {
 		sum.Add(a.Repeated)
-		errands = append(errands, a.Errands...)
+		routed = append(routed, a.Routed...)
 		for _, note := range a.Notes {
 			pt.repo.o.Note(note)
 		}
@@ -173,8 +173,8 @@ func repeat(t *testing.T, pt *Point, groups ...*store.GroupState) (sum Repeated)
 		}
 		record(must(later.Repeat(t.Context(), g, &how, scratch)))
 	}
-	for g, list := range SortErrands(errands, spread) {
-		record(must(RunErrands(groups[g-1], list)))
+	for g, list := range RoutedByGroup(routed, spread) {
+		record(must(ApplyRouted(groups[g-1], list)))
 	}
 	return sum
 }

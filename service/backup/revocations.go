@@ -47,12 +47,12 @@ func (c *comparison) users() user.Comparison {
 	repeat := func(what string, cmd fsm.Command) error {
 		switch h := cmd.(type) { // a handle has a slot of its own
 		case user.FreeHandle:
-			c.Errands = append(c.Errands, NewErrand(h.Handle, what, cmd))
+			c.Routed = append(c.Routed, NewRoutedCommand(h.Handle, what, cmd))
 			return nil
 		case user.ClaimHandle:
-			claim := NewErrand(h.Handle, what, cmd)
+			claim := NewRoutedCommand(h.Handle, what, cmd)
 			claim.Last = true // any Raft group's comparison may have to free the handle first
-			c.Errands = append(c.Errands, claim)
+			c.Routed = append(c.Routed, claim)
 			return nil
 		}
 		return c.revoke(what, cmd)

@@ -25,12 +25,12 @@ import (
 
 const (
 	restoreMax = 5 * time.Minute
-	orderPause = 500 * time.Millisecond
+	retryPause = 500 * time.Millisecond
 )
 
 // Restoration describes a run of chatnode init with --restore or --recover, during which the command and the nodes crash.
 type Restoration struct {
-	Order rebuild.Order
+	Spec  rebuild.Spec
 	Nodes []*Machine // stopped; for a recovery, they abandon the simulated cluster
 	Seed  uint64     // determines the interruptions
 	Focus Stage      // if set, only this stage is interrupted, and more often
@@ -52,32 +52,32 @@ type restoring struct {
 	c    *Cluster
 	fail context.CancelCauseFunc
 
-	mu          sync.Mutex // guards what follows; never acquired while the mutex of a machine is held
-	rnd         *rand.Rand
-	chances     map[Stage]*chance
-	counts      map[Stage]int
-	cancelOrder context.CancelFunc
-	reconnect   map[*Machine]func() // ends the silence of a machine that has lost power
-	ready       map[*Machine]bool   // has served the new cluster
-	amending    map[*Machine]string // the journal that is due, because the node has just removed that group's later state
-	founder     *Machine
-	committed   []*simdisk.Disk // of all nodes, just before the founder's bootstrap plan appeared
+	mu            sync.Mutex // guards what follows; never acquired while the mutex of a machine is held
+	rnd           *rand.Rand
+	chances       map[Stage]*chance
+	counts        map[Stage]int
+	cancelCommand context.CancelFunc
+	reconnect     map[*Machine]func() // ends the silence of a machine that has lost power
+	ready         map[*Machine]bool   // has served the new cluster
+	amending      map[*Machine]string // the journal that is due, because the node has just removed that group's later state
+	founder       *Machine
+	committed     []*simdisk.Disk // of all nodes, just before the founder's bootstrap plan appeared
 }
 
 // Restore carries out a restoration, and leaves its nodes stopped. It returns an error unless all of the following hold:
 //
-//   - Repeating the order is enough to complete it, and no process exits unless it is killed.
+//   - Repeating the command is enough to complete it, and no process exits unless it is killed.
 //   - No node serves before the bootstrap plan is written. By then, all replicas are equal and would survive a power cut.
 //   - The new cluster becomes healthy, and passes [Restoration.Verify] and chatnode check.
 func (c *Cluster) Restore(ctx context.Context, how Restoration) (done Restored, err error) {
 	ctx, cancel := context.WithTimeout(ctx, restoreMax)
 	defer cancel()
 	r := &restoring{
-		Restoration: how, c: c, rnd: rand.New(rand.NewPCG(how.Seed, 1)), counts: map[Stage]int{}, cancelOrder: func() {},
+		Restoration: how, c: c, rnd: rand.New(rand.NewPCG(how.Seed, 1)), counts: map[Stage]int{}, cancelCommand: func() {},
 		reconnect: map[*Machine]func(){}, ready: map[*Machine]bool{}, amending: map[*Machine]string{},
 	}
 	r.drawChances()
-	c.Note("RESTORE", "on %d nodes: %+v", len(how.Nodes), how.Order)
+	c.Note("RESTORE", "on %d nodes: %+v", len(how.Nodes), how.Spec)
 	done.Outcome, err = r.run(ctx)
 	done.Interruptions = r.counts
 	if r.committed != nil { // an incomplete replica explains other errors, so it comes first
@@ -95,7 +95,7 @@ func (r *restoring) run(ctx context.Context) (outcome *rebuild.Outcome, err erro
 	ctx, r.fail = context.WithCancelCause(ctx)
 	var supervisors sync.WaitGroup
 	for _, m := range r.Nodes {
-		r.configure(m, r.Order.Recover)
+		r.configure(m, r.Spec.Recover)
 		remove := m.Intercept(func(op simdisk.Op, path string) error {
 			r.beforeOperation(m, op, path)
 			return nil
@@ -108,7 +108,7 @@ func (r *restoring) run(ctx context.Context) (outcome *rebuild.Outcome, err erro
 	}
 	defer supervisors.Wait()
 	defer r.fail(nil)
-	if outcome, err = r.repeatOrder(ctx); err == nil {
+	if outcome, err = r.repeatRestore(ctx); err == nil {
 		err = r.settle(ctx)
 	}
 	if err == nil {
@@ -181,16 +181,16 @@ func (r *restoring) anyNode() *Machine {
 	return r.Nodes[r.rnd.IntN(len(r.Nodes))]
 }
 
-// repeatOrder does what chatnode init does, and what an operator does after killing it: run it again, against any node.
-func (r *restoring) repeatOrder(ctx context.Context) (*rebuild.Outcome, error) {
+// repeatRestore does what chatnode init does, and what an operator does after killing it: run it again, against any node.
+func (r *restoring) repeatRestore(ctx context.Context) (*rebuild.Outcome, error) {
 	var last error
-	for mono.Sleep(ctx, orderPause) {
+	for mono.Sleep(ctx, retryPause) {
 		m := r.anyNode()
 		if r.c.Call(ctx, http.MethodGet, "http://"+m.Client()+"/v1/admin/status", nil, nil) == nil {
 			r.noteServing(m)
 			return nil, nil
 		}
-		final, err := r.sendOrder(ctx, m)
+		final, err := r.sendSpec(ctx, m)
 		switch {
 		case err != nil:
 			last = err
@@ -199,21 +199,21 @@ func (r *restoring) repeatOrder(ctx context.Context) (*rebuild.Outcome, error) {
 		case final.Failure.Code == chat.Unavailable || final.Failure.Code == chat.Timeout:
 			last = final.Failure.Err()
 		default:
-			return nil, fmt.Errorf("the order failed: %w", final.Failure.Err())
+			return nil, fmt.Errorf("the command failed: %w", final.Failure.Err())
 		}
-		r.c.Note("RESTORE", "the order to %s ended: %v", m.ID(), last)
+		r.c.Note("RESTORE", "the request to %s ended: %v", m.ID(), last)
 	}
-	return nil, errors.Join(errors.New("the order was never completed"), last)
+	return nil, errors.Join(errors.New("the command was never completed"), last)
 }
 
-// sendOrder returns the event that has the outcome or the failure.
-func (r *restoring) sendOrder(ctx context.Context, to *Machine) (rebuild.Event, error) {
+// sendSpec returns the event that has the outcome or the failure.
+func (r *restoring) sendSpec(ctx context.Context, to *Machine) (rebuild.Event, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	r.mu.Lock()
-	r.cancelOrder = cancel
+	r.cancelCommand = cancel
 	r.mu.Unlock()
-	req, err := jsonapi.NewRequest(ctx, http.MethodPost, "http://"+to.Client()+node.RestorePath, r.c.Token, &r.Order)
+	req, err := jsonapi.NewRequest(ctx, http.MethodPost, "http://"+to.Client()+node.RestorePath, r.c.Token, &r.Spec)
 	if err != nil {
 		return rebuild.Event{}, err
 	}
@@ -236,7 +236,7 @@ func (r *restoring) sendOrder(ctx context.Context, to *Machine) (rebuild.Event, 
 
 // settle waits for a healthy cluster. After a recovery, one node then restarts without cluster.abandon, which must delete its old data.
 func (r *restoring) settle(ctx context.Context) error {
-	if err := r.awaitHealthy(ctx); err != nil || !r.Order.Recover {
+	if err := r.awaitHealthy(ctx); err != nil || !r.Spec.Recover {
 		return err
 	}
 	m := r.anyNode()

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/node/datadir"
+	"github.com/chatnode/chatnode/service/files"
+	"github.com/chatnode/chatnode/shard/store"
 	"github.com/chatnode/chatnode/test/sim/simdisk"
 	"github.com/chatnode/chatnode/test/sim/simnet"
 )
@@ -32,7 +34,6 @@ const (
 const (
 	bootstrapFile = "bootstrap.pending"
 	restoringFile = "restore.pending"
-	identityFile  = "identity"
 	discardedDir  = "discarded"
 
 	temporaryPrefix = ".tmp-" // of a file that will replace another
@@ -72,7 +73,7 @@ func has(m *Machine, name ...string) bool {
 
 // founded reports whether a node has written the bootstrap plan. It claims its directory before it removes the plan.
 func (r *restoring) founded() bool {
-	return r.founder != nil && (has(r.founder, bootstrapFile) || has(r.founder, identityFile))
+	return r.founder != nil && (has(r.founder, bootstrapFile) || has(r.founder, store.IdentityFile))
 }
 
 // stageOf returns "" for the ordinary operations of a node that has served the new cluster. It also leaves out the search index and the
@@ -101,7 +102,7 @@ func (r *restoring) stageOf(m *Machine, name string) Stage {
 		return Journaling
 	case !has(m, restoringFile) || top == restoringFile || strings.HasPrefix(top, temporaryPrefix):
 		return Beginning
-	case top == "files":
+	case top == files.DefaultDir:
 		return Attaching
 	}
 	return Building
@@ -140,7 +141,7 @@ func (r *restoring) beforeOperation(m *Machine, op simdisk.Op, name string) {
 	switch r.rnd.IntN(10) {
 	case 0:
 		r.c.Note("RESTORE", "kill the command")
-		r.cancelOrder()
+		r.cancelCommand()
 	case 1:
 		r.crash(r.Nodes[r.rnd.IntN(len(r.Nodes))])
 	case 2:

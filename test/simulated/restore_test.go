@@ -171,16 +171,16 @@ type trial struct {
 }
 
 // restore restores the backup onto 1 to 5 nodes for each trial.
-func (o *oldCluster) restore(order rebuild.Order, trials ...trial) {
-	order.Dest = o.dest
-	ref, settled := o.intoOneDirectory(order.Groups, func(options rebuild.Options) (rebuild.Report, error) {
-		point := must(o.backups.Point(o.ctx, order.At))
-		if order.At.IsZero() {
+func (o *oldCluster) restore(spec rebuild.Spec, trials ...trial) {
+	spec.Dest = o.dest
+	ref, settled := o.intoOneDirectory(spec.Groups, func(options rebuild.Options) (rebuild.Report, error) {
+		point := must(o.backups.Point(o.ctx, spec.At))
+		if spec.At.IsZero() {
 			return rebuild.Restore(o.ctx, point, nil, options)
 		}
 		return rebuild.Restore(o.ctx, point, must(point.LaterDeletions(o.ctx)), options)
 	})
-	all, repeats := len(allRows(ref.groups)), !order.At.IsZero()
+	all, repeats := len(allRows(ref.groups)), !spec.At.IsZero()
 	if ref.Files.Files != int64(len(o.files)) || repeats && (ref.Repeated.Messages != len(o.convs) || len(settled) < all/2) || !repeats && len(settled) != all {
 		o.t.Fatalf("the reference has %d repeatable rows of %d, and the report %+v", len(settled), all, ref.Report)
 	}
@@ -189,25 +189,25 @@ func (o *oldCluster) restore(order rebuild.Order, trials ...trial) {
 		for i := range nodes {
 			nodes[i] = o.AddMachine()
 		}
-		o.wantSame(sim.Restoration{Order: order, Nodes: nodes, Seed: each.seed, Focus: each.focus}, ref, settled)
+		o.wantSame(sim.Restoration{Spec: spec, Nodes: nodes, Seed: each.seed, Focus: each.focus}, ref, settled)
 	}
 }
 
 // recoverInPlace recovers the cluster for each trial, after the given nodes have lost their disks.
 func (o *oldCluster) recoverInPlace(lost []int, trials ...trial) {
-	left := rebuild.Left{RolledBack: len(lost) < 2} // otherwise the recovery is refused, because the nodes have a quorum
+	recovery := rebuild.RecoveryOptions{RolledBack: len(lost) < 2} // otherwise the recovery is refused, because the nodes have a quorum
 	gathered := simdisk.New()
-	left.Disks = func(string) store.Disk { return gathered.Store() }
+	recovery.Disks = func(string) store.Disk { return gathered.Store() }
 	for i, m := range o.Nodes {
 		if !slices.Contains(lost, i) {
-			left.Dirs = append(left.Dirs, "/"+m.ID())
+			recovery.Dirs = append(recovery.Dirs, "/"+m.ID())
 			check(o.t, gathered.Copy("/"+m.ID(), o.disks[i], sim.DataDir))
 		}
 	}
 	ref, settled := o.intoOneDirectory(0, func(options rebuild.Options) (rebuild.Report, error) {
-		survivors := must(rebuild.OpenSurvivors(o.ctx, left))
-		defer survivors.Close()
-		return rebuild.Build(o.ctx, survivors, options)
+		old := must(rebuild.OpenOldCluster(o.ctx, recovery))
+		defer old.Close()
+		return rebuild.Build(o.ctx, old, options)
 	})
 	if all := len(allRows(ref.groups)); len(settled) != all {
 		o.t.Fatalf("only %d of the %d rows of a recovery are repeatable", len(settled), all)
@@ -219,16 +219,16 @@ func (o *oldCluster) recoverInPlace(lost []int, trials ...trial) {
 				m.Install(m.ID(), simdisk.New())
 			}
 		}
-		order := rebuild.Order{Recover: true, RolledBack: left.RolledBack, Consent: rebuild.Consent{AcceptLoss: true}}
-		o.wantSame(sim.Restoration{Order: order, Nodes: o.Nodes, Seed: each.seed, Focus: each.focus}, ref, settled)
+		spec := rebuild.Spec{Recover: true, RolledBack: recovery.RolledBack, Consent: rebuild.Consent{AcceptLoss: true}}
+		o.wantSame(sim.Restoration{Spec: spec, Nodes: o.Nodes, Seed: each.seed, Focus: each.focus}, ref, settled)
 	}
 }
 
 // TestInterruptedRestores requires that a restore or recovery on waiting nodes has the same result as one into a single directory.
 func TestInterruptedRestores(t *testing.T) {
 	withOldCluster(t, func(o *oldCluster) {
-		o.restore(rebuild.Order{At: o.at}, trial{seed: 2}, trial{1, sim.Amending})
-		o.restore(rebuild.Order{Groups: 2}, trial{3, sim.Founding})
+		o.restore(rebuild.Spec{At: o.at}, trial{seed: 2}, trial{1, sim.Amending})
+		o.restore(rebuild.Spec{Groups: 2}, trial{3, sim.Founding})
 		o.recoverInPlace([]int{1}, trial{seed: 1})
 		o.recoverInPlace([]int{0, 2}, trial{3, sim.SettingAside})
 	})
@@ -247,8 +247,8 @@ func TestManyInterruptedRestores(t *testing.T) {
 				return []trial{{seed: seed}, {seed + 1, stage}}
 			}
 			withOldCluster(t, func(o *oldCluster) {
-				for _, order := range []rebuild.Order{{}, {At: o.at}, {At: o.at, Groups: 2}, {Groups: 4}} {
-					o.restore(order, trials()...)
+				for _, spec := range []rebuild.Spec{{}, {At: o.at}, {At: o.at, Groups: 2}, {Groups: 4}} {
+					o.restore(spec, trials()...)
 				}
 				for _, lost := range [][]int{nil, {1}, {0, 2}} {
 					o.recoverInPlace(lost, trials()...)

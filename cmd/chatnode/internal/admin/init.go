@@ -51,10 +51,10 @@ to read the backup. The nodes keep its keys and credentials only in memory.`,
 			if wait <= 0 {
 				return cli.UsageError("--wait must be greater than 0")
 			}
-			if order, err := a.orderOf(cmd, &from); err != nil {
+			if spec, err := a.specOf(cmd, &from); err != nil {
 				return err
-			} else if order != nil {
-				return a.initFrom(cmd, order, wait, from.asJSON)
+			} else if spec != nil {
+				return a.initFrom(cmd, spec, wait, from.asJSON)
 			}
 			return a.initCluster(cmd, time.Now().Add(wait))
 		},

@@ -45,8 +45,8 @@ func (f *initSource) declare(fs *pflag.FlagSet) {
 	f.recoverFlags.declare(fs)
 }
 
-// orderOf returns nil if the cluster is to be empty.
-func (a *app) orderOf(cmd *cobra.Command, f *initSource) (o *rebuild.Order, err error) {
+// specOf returns nil if the cluster is to be empty.
+func (a *app) specOf(cmd *cobra.Command, f *initSource) (spec *rebuild.Spec, err error) {
 	restores := cmd.Flags().Changed("restore")
 	for _, rule := range []struct {
 		given        bool
@@ -70,36 +70,36 @@ func (a *app) orderOf(cmd *cobra.Command, f *initSource) (o *rebuild.Order, err 
 	case !restores && !f.recover:
 		return nil, nil
 	}
-	o = &rebuild.Order{
+	spec = &rebuild.Spec{
 		Dest: f.dest + f.backup, UndoDeletions: f.undoDeletions, LeaveInBucket: f.leaveInBucket, Groups: f.groups, Recover: f.recover, RolledBack: f.rolledBack,
 		Prefer: f.preferred(), Consent: f.Consent, Peers: f.peers, StartOver: f.startOver, DryRun: f.dryRun, Env: map[string]string{},
 	}
-	if o.At, err = f.moment(); err != nil {
+	if spec.At, err = f.moment(); err != nil {
 		return nil, err
 	}
-	if o.Identities, err = identities(cmd); err != nil || o.Dest == "" {
-		return o, err
+	if spec.Identities, err = identities(cmd); err != nil || spec.Dest == "" {
+		return spec, err
 	}
-	if !strings.Contains(o.Dest, "://") {
-		o.Dest, err = filepath.Abs(o.Dest)
-		return o, err
+	if !strings.Contains(spec.Dest, "://") {
+		spec.Dest, err = filepath.Abs(spec.Dest)
+		return spec, err
 	}
 	for _, name := range []string{"AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN", "AWS_PROFILE"} {
 		if value := a.Env(name); value != "" {
-			o.Env[name] = value
+			spec.Env[name] = value
 		}
 	}
-	return o, nil
+	return spec, nil
 }
 
-// orderSilence is how long the command waits for a node that reports its progress every second.
-const orderSilence = 30 * time.Second
+// restoreSilence is how long the command waits for a node that reports its progress every second.
+const restoreSilence = 30 * time.Second
 
-// initFrom repeats an order until the cluster exists. It gives up when the nodes have been unavailable for the given time.
-func (a *app) initFrom(cmd *cobra.Command, order *rebuild.Order, wait time.Duration, asJSON bool) error {
-	events := &orderEvents{app: a, order: order, asJSON: asJSON, said: map[string]bool{}}
+// initFrom repeats the request until the cluster exists. It gives up when the nodes have been unavailable for the given time.
+func (a *app) initFrom(cmd *cobra.Command, spec *rebuild.Spec, wait time.Duration, asJSON bool) error {
+	events := &restoreEvents{app: a, spec: spec, asJSON: asJSON, said: map[string]bool{}}
 	stop := a.showBackupProgress(events)
-	cluster, err := a.repeatOrder(cmd, events, wait)
+	cluster, err := a.repeatRestore(cmd, events, wait)
 	stop()
 	switch out := events.outcome; {
 	case err != nil && asJSON && events.findings != nil:
@@ -110,8 +110,8 @@ func (a *app) initFrom(cmd *cobra.Command, order *rebuild.Order, wait time.Durat
 	case err != nil:
 		return err
 	case out != nil:
-		return a.writeOutcome(order, out, asJSON)
-	case !datadir.RestoredWith(cluster, order.Fingerprint()):
+		return a.writeOutcome(spec, out, asJSON)
+	case !datadir.RestoredWith(cluster, spec.Fingerprint()):
 		return chat.Plain("init", chat.Conflict, fmt.Sprintf("the node has the data of cluster %s, so nothing was changed: "+
 			"use nodes with empty data directories, or restart all nodes with --abandon %[1]s", cluster), nil)
 	case asJSON:
@@ -120,8 +120,8 @@ func (a *app) initFrom(cmd *cobra.Command, order *rebuild.Order, wait time.Durat
 	return a.Printf("cluster %s has already been created with these options; nothing was changed\n", cluster)
 }
 
-// repeatOrder returns the ID of the node's cluster, or "" after a dry run.
-func (a *app) repeatOrder(cmd *cobra.Command, events *orderEvents, wait time.Duration) (cluster string, _ error) {
+// repeatRestore returns the ID of the node's cluster, or "" after a dry run.
+func (a *app) repeatRestore(cmd *cobra.Command, events *restoreEvents, wait time.Duration) (cluster string, _ error) {
 	for ctx, until := cmd.Context(), time.Now().Add(wait); ; {
 		c, err := a.Connect(cmd)
 		var report admin.ClusterReport
@@ -137,8 +137,8 @@ func (a *app) repeatOrder(cmd *cobra.Command, events *orderEvents, wait time.Dur
 			events.warnOfPlainText(c.Base)
 			events.line.Reset()
 			done := events.done
-			err = c.Download(ctx, node.RestorePath, events.order, orderSilence, events)
-			if events.outcome != nil && events.order.DryRun {
+			err = c.Download(ctx, node.RestorePath, events.spec, restoreSilence, events)
+			if events.outcome != nil && events.spec.DryRun {
 				return "", nil
 			}
 			if events.done > done || events.outcome != nil {
@@ -169,10 +169,10 @@ func (a *app) repeatOrder(cmd *cobra.Command, events *orderEvents, wait time.Dur
 	}
 }
 
-// orderEvents receives the responses to an order.
-type orderEvents struct {
+// restoreEvents receives the responses to the request.
+type restoreEvents struct {
 	app    *app
-	order  *rebuild.Order
+	spec   *rebuild.Spec
 	asJSON bool
 
 	line     bytes.Buffer // the incomplete last line
@@ -185,23 +185,23 @@ type orderEvents struct {
 }
 
 // String implements [fmt.Stringer] with the latest line of progress.
-func (e *orderEvents) String() string {
+func (e *restoreEvents) String() string {
 	if line := e.progress.Load(); line != nil {
 		return humanize.Printable(*line)
 	}
 	return ""
 }
 
-func (e *orderEvents) note(text string) {
+func (e *restoreEvents) note(text string) {
 	if !e.said[text] {
 		e.said[text] = true
 		e.app.noteBackup(text)
 	}
 }
 
-func (e *orderEvents) warnOfPlainText(base string) {
+func (e *restoreEvents) warnOfPlainText(base string) {
 	u, err := url.Parse(base)
-	if err != nil || u.Scheme != "http" || len(e.order.Identities)+len(e.order.Env) == 0 {
+	if err != nil || u.Scheme != "http" || len(e.spec.Identities)+len(e.spec.Env) == 0 {
 		return
 	}
 	if u.Hostname() != "localhost" && !net.ParseIP(u.Hostname()).IsLoopback() {
@@ -210,7 +210,7 @@ func (e *orderEvents) warnOfPlainText(base string) {
 }
 
 // Write implements [io.Writer]. It returns the failure that the node reports.
-func (e *orderEvents) Write(p []byte) (int, error) {
+func (e *restoreEvents) Write(p []byte) (int, error) {
 	for part := range bytes.Lines(p) {
 		e.line.Write(part)
 		if !bytes.HasSuffix(part, []byte("\n")) {
@@ -228,7 +228,7 @@ func (e *orderEvents) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-func (e *orderEvents) handle(event *rebuild.Event) error {
+func (e *restoreEvents) handle(event *rebuild.Event) error {
 	switch {
 	case event.Failure != nil:
 		e.failed = true
@@ -236,7 +236,7 @@ func (e *orderEvents) handle(event *rebuild.Event) error {
 	case event.Outcome != nil:
 		e.outcome = event.Outcome
 	case event.Begun:
-		e.done, e.order.StartOver = max(e.done, 1), false
+		e.done, e.spec.StartOver = max(e.done, 1), false
 	case event.Note != "":
 		e.note(event.Note)
 	case event.Progress != "":
@@ -251,15 +251,15 @@ func (e *orderEvents) handle(event *rebuild.Event) error {
 	return nil
 }
 
-func (a *app) writeOutcome(order *rebuild.Order, out *rebuild.Outcome, asJSON bool) error {
+func (a *app) writeOutcome(spec *rebuild.Spec, out *rebuild.Outcome, asJSON bool) error {
 	a.noteBucket(&out.Report)
 	if asJSON {
 		return cli.WriteJSON(a.Stdout, out)
 	}
-	if order.DryRun {
-		return a.writeShares(order, out)
+	if spec.DryRun {
+		return a.writeShares(spec, out)
 	}
-	if order.Recover {
+	if spec.Recover {
 		a.writeRecovered(out.Of, out.Findings)
 	} else {
 		a.writeRestored(&restored{out.Report, out.Increments, out.DeletedAgain})
@@ -267,8 +267,8 @@ func (a *app) writeOutcome(order *rebuild.Order, out *rebuild.Outcome, asJSON bo
 	return a.writeNextSteps(&out.Report, fmt.Sprintf("created cluster %s on %d nodes (check with chatnode status)", out.Cluster, len(out.Nodes)))
 }
 
-func (a *app) writeShares(order *rebuild.Order, out *rebuild.Outcome) error {
-	if !order.Recover {
+func (a *app) writeShares(spec *rebuild.Spec, out *rebuild.Outcome) error {
+	if !spec.Recover {
 		fmt.Fprintf(a.Stdout, "backup %s of cluster %s would be restored%s: it contains all writes acknowledged before %s\n",
 			out.Backup, out.Of, withIncrements(out.Increments), backup.FormatTime(out.Started))
 	}

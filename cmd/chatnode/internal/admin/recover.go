@@ -40,7 +40,7 @@ func (f *recoverFlags) preferred() (ids []shard.NodeID) {
 
 // recovery holds the arguments and flags of chatnode recover.
 type recovery struct {
-	rebuild.Left
+	rebuild.RecoveryOptions
 	recoverFlags
 	asJSON bool
 }
@@ -112,20 +112,20 @@ func (a *app) recover(cmd *cobra.Command, r *recovery, o rebuild.Options) (err e
 			return err
 		}
 	}
-	left, err := rebuild.OpenSurvivors(ctx, r.Left)
+	old, err := rebuild.OpenOldCluster(ctx, r.RecoveryOptions)
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, left.Close()) }()
+	defer func() { err = errors.Join(err, old.Close()) }()
 	if !r.asJSON {
-		if err := a.writeFindings(left.Findings, left.Outdated()); err != nil {
+		if err := a.writeFindings(old.Findings, old.Outdated()); err != nil {
 			return err
 		}
 	}
-	out := recovered{Findings: left.Findings}
-	if err = left.Refusal(ctx, r.Consent, rebuild.Listens); err == nil {
+	out := recovered{Findings: old.Findings}
+	if err = old.Refusal(ctx, r.Consent, rebuild.Listens); err == nil {
 		var report rebuild.Report
-		if report, err = rebuild.Build(ctx, left, o); err == nil {
+		if report, err = rebuild.Build(ctx, old, o); err == nil {
 			report.Backup, out.Report = "", &report
 		}
 	}
@@ -135,7 +135,7 @@ func (a *app) recover(cmd *cobra.Command, r *recovery, o rebuild.Options) (err e
 	case err != nil:
 		return err
 	}
-	a.writeRecovered(out.Of, left.Findings)
+	a.writeRecovered(out.Of, old.Findings)
 	if out.FilesInBucket > 0 {
 		fmt.Fprintf(a.Stdout, "%d files exist only in the old cluster's S3 bucket: configure the new nodes with the same files.s3\n", out.FilesInBucket)
 	}

@@ -35,7 +35,7 @@ func (f *Finding) Lost() bool { return f.From == "" && !f.FromBackup }
 // replica is the data of one Raft group in one data directory.
 type replica struct {
 	raftgroup.OfflineState
-	dir  *survivor
+	dir  *oldDir
 	node shard.NodeID
 	size OldSize
 
@@ -45,22 +45,27 @@ type replica struct {
 // canSupply reports whether the replica's log has all entries that another replica lacks.
 func (r *replica) canSupply(other *replica) bool {
 	shared, assumed := other.Shared(&r.OfflineState)
-	return shared >= r.Index || !assumed && r.logFirst > 0 && r.logFirst <= shared+1
+	if shared >= r.Index {
+		return true
+	}
+	logReachesBack := r.logFirst > 0 && r.logFirst <= shared+1
+	return !assumed && logReachesBack
 }
 
-// survey examines all surviving replicas of a Raft group. The result `usable` begins with the most complete replica, which is followed by the
-// intact ones that can catch up with it.
-func (s *Survivors) survey(ctx context.Context, g *shard.Group) (f Finding, usable []*replica, err error) {
+// examineGroup examines all surviving replicas of a Raft group. The result `usable` begins with the most complete replica, which is
+// followed by the intact ones that can catch up with it.
+func (c *OldCluster) examineGroup(ctx context.Context, g *shard.Group) (f Finding, usable []*replica, err error) {
 	f.Group = g.ID
 	var sound []shard.NodeID
 	var all, intact []*replica
-	for _, d := range s.dirs {
+	for _, d := range c.dirs {
 		e, err := d.examine(ctx, g.ID)
 		if err != nil {
 			return f, nil, err
 		}
 		r := &replica{e.State.Offline(), d, d.Identity.Node, e.Size, e.LogFirst}
-		if e.Damage != "" && (r.Index > 0 || g.Has(r.node)) {
+		shouldHaveReplica := r.Index > 0 || g.Has(r.node)
+		if e.Damage != "" && shouldHaveReplica {
 			f.Damage = append(f.Damage, d.Path+": "+e.Damage)
 		}
 		if e.Unusable || r.Index == 0 {
@@ -75,19 +80,20 @@ func (s *Survivors) survey(ctx context.Context, g *shard.Group) (f Finding, usab
 		f.Voters = len(g.Replicas)
 		return f, nil, nil
 	}
-	best, forked, err := s.pick(ctx, &f, all)
+	best, forked, err := c.pick(ctx, &f, all)
 	if err != nil {
 		return f, nil, err
 	}
 	usable = []*replica{best}
 	for _, r := range intact {
-		if r != best && !forked && g.Has(r.node) && best.canSupply(r) {
+		isOtherMember := r != best && g.Has(r.node)
+		if isOtherMember && !forked && best.canSupply(r) {
 			usable = append(usable, r)
 		}
 	}
 	f.From, f.Index, f.Last = best.node, best.Index, best.Time
 	f.Copies, f.Voters = among(sound, best.Voters), len(best.Voters)
-	if s.left.RolledBack || forked {
+	if c.options.RolledBack || forked {
 		return f, usable, nil
 	}
 	// An acknowledged entry is stored on a majority of the voters, so any half of the voters includes a node that has the entry. Check the

@@ -2,16 +2,12 @@ package rebuild
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"path/filepath"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/fsm/user"
-	"github.com/chatnode/chatnode/internal/wake"
-	"github.com/chatnode/chatnode/node/fdbudget"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
 )
@@ -24,52 +20,6 @@ const moveBytes = 4 << 20
 type Assembly struct {
 	Pieces []SlotCopy
 	Level  fsm.Level // the highest of all old groups
-}
-
-// scratch is a temporary store for one old Raft group. It keeps the group, which the next job often needs too.
-type scratch struct {
-	mu    wake.Mutex // held while the group is in use
-	store *store.State
-	group *store.GroupState // nil unless it is completely loaded
-	holds Holder
-	level fsm.Level // to which the group has been raised since it was loaded
-}
-
-func (b *builder) scratchDir() string { return filepath.Join(b.work, "old-group") }
-
-func (b *builder) dropScratch() (err error) {
-	if b.scratch.store != nil {
-		err = b.scratch.store.Close()
-	}
-	b.scratch.store, b.scratch.group, b.scratch.level = nil, nil, 0
-	return errors.Join(err, b.o.Disk.RemoveAll(b.scratchDir()))
-}
-
-// loadScratch replaces the content of the temporary store. The caller holds its lock.
-func (b *builder) loadScratch(ctx context.Context, src Source, h Holder) (s Survey, err error) {
-	if err := errors.Join(b.dropScratch(), b.o.Disk.MkdirAll(b.scratchDir(), 0o700)); err != nil {
-		return s, err
-	}
-	b.scratch.store, err = store.OpenState(b.scratchDir(), store.StateOptions{
-		Reserve: b.reserve, TablesMax: fdbudget.Share(fdbudget.Limit()).Tables, Number: rows.EntryNumber, FS: b.o.Disk.Pebble,
-	})
-	if err != nil {
-		return s, err
-	}
-	state, err := b.scratch.store.Group(h.Group)
-	if err != nil {
-		return s, err
-	}
-	if s, err = loadAndSurvey(ctx, until{src, h.Until}, state); err == nil {
-		b.scratch.group, b.scratch.holds = state, h
-	}
-	return s, err
-}
-
-func (b *builder) survey(ctx context.Context, g shard.GroupID) (Survey, error) {
-	b.scratch.mu.Lock()
-	defer b.scratch.mu.Unlock()
-	return b.loadScratch(ctx, b.src, Holder{Group: g})
 }
 
 // assemble fills an empty Raft group. The rows for each conversation's latest sequence number and for read positions store Raft log
@@ -89,7 +39,7 @@ func (b *builder) assemble(ctx context.Context, src Source, state *store.GroupSt
 			}
 		}
 		// An upgrade may have been in progress, and one group must not mix rows of two feature levels. The command takes a log index, so
-		// repeating it would make the result depend on which jobs have used the temporary store before.
+		// repeating it would make the result depend on which requests have used the temporary store before.
 		if b.scratch.level != a.Level {
 			if err := newReplayer(b.scratch.group).add(fsm.RaiseLevel{To: a.Level}); err != nil {
 				return err
@@ -148,9 +98,11 @@ func (m *mover) move(ctx context.Context, from *store.View, g uint32, slots *sha
 		if pending += len(key) + len(val); pending < moveBytes {
 			return true, nil
 		}
-		err = errors.Join(batch.Commit(m.index, m.term), ctx.Err())
+		if err := batch.Commit(m.index, m.term); err != nil {
+			return false, err
+		}
 		batch, pending = m.to.Begin(), 0
-		return true, err
+		return true, ctx.Err()
 	}
 	for _, in := range fsm.RangesOf(g, slots) {
 		if err := from.Scan(in.Lower, in.Upper, false, put); err != nil {
@@ -167,12 +119,23 @@ func describe(w fsm.Writer, group uint32, level fsm.Level, hasFeeds bool) error 
 		return nil
 	}
 	var next []byte // the first conversation that may be missing its feed rows
-	var err error
 	if !hasFeeds {
-		next, err = rows.NextConv(w, fsm.AppendPrefix(nil, group, fsm.AreaConv))
+		var err error
+		if next, err = rows.NextConv(w, fsm.AppendPrefix(nil, group, fsm.AreaConv)); err != nil {
+			return err
+		}
 	}
 	key := rows.BackfillKey(group)
-	return errors.Join(err, w.Set(key, fsm.AppendChecksum(key, next)), fsm.WriteLevel(w, group, level), user.RecountTargets(w, group), recountFiles(w, group))
+	if err := w.Set(key, fsm.AppendChecksum(key, next)); err != nil {
+		return err
+	}
+	if err := fsm.WriteLevel(w, group, level); err != nil {
+		return err
+	}
+	if err := user.RecountTargets(w, group); err != nil {
+		return err
+	}
+	return recountFiles(w, group)
 }
 
 // recountFiles recalculates the attachment usage in a Raft group, per user and in total.

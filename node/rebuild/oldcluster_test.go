@@ -146,12 +146,12 @@ func TestSurvivors(t *testing.T) {
 		{name: "a newer backup", remnants: []remnant{{node: "n1", terms: []uint64{3}}}, backup: backupUntil{w, then.Add(time.Hour)}, seq: 2},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			left := Left{Backup: tt.backup}
+			options := RecoveryOptions{Backup: tt.backup}
 			for _, r := range tt.remnants {
-				left.Dirs = append(left.Dirs, r.write(t, w))
+				options.Dirs = append(options.Dirs, r.write(t, w))
 			}
-			left.Dirs = append(left.Dirs, left.Dirs[0]+"/.") // named twice
-			s, err := OpenSurvivors(t.Context(), left)
+			options.Dirs = append(options.Dirs, options.Dirs[0]+"/.") // named twice
+			s, err := OpenOldCluster(t.Context(), options)
 			check(t, err)
 			defer func() { check(t, s.Close()) }()
 			tea := w.groupOf("tea")
@@ -177,19 +177,19 @@ func TestSurvivorsRefuse(t *testing.T) {
 	defer running.Close()
 	empty := t.TempDir()
 	for _, tt := range []struct {
-		left Left
-		code chat.Code
-		text string
+		options RecoveryOptions
+		code    chat.Code
+		text    string
 	}{
-		{Left{Dirs: []string{sound, busy}}, chat.Conflict, "stop it first"},
-		{Left{Dirs: []string{sound, other}}, chat.WrongClust, "specify directories from only one cluster"},
-		{Left{Dirs: []string{other}, Backup: w}, chat.WrongClust, "use a backup of the same cluster"},
-		{Left{Dirs: []string{sound, empty}}, chat.Invalid, "is not the data directory"},
-		{Left{Dirs: []string{filepath.Join(empty, "absent")}}, chat.Invalid, "is not the data directory"},
-		{Left{Dirs: []string{sound}, FilesDirs: []string{filepath.Join(empty, "absent")}}, chat.Invalid, "check its path"},
+		{RecoveryOptions{Dirs: []string{sound, busy}}, chat.Conflict, "stop it first"},
+		{RecoveryOptions{Dirs: []string{sound, other}}, chat.WrongClust, "specify directories from only one cluster"},
+		{RecoveryOptions{Dirs: []string{other}, Backup: w}, chat.WrongClust, "use a backup of the same cluster"},
+		{RecoveryOptions{Dirs: []string{sound, empty}}, chat.Invalid, "is not the data directory"},
+		{RecoveryOptions{Dirs: []string{filepath.Join(empty, "absent")}}, chat.Invalid, "is not the data directory"},
+		{RecoveryOptions{Dirs: []string{sound}, FilesDirs: []string{filepath.Join(empty, "absent")}}, chat.Invalid, "check its path"},
 	} {
-		if _, err := OpenSurvivors(t.Context(), tt.left); chat.CodeOf(err) != tt.code || !strings.Contains(err.Error(), tt.text) {
-			t.Errorf("OpenSurvivors(%v) = %v, want %s with %q", tt.left.Dirs, err, tt.code, tt.text)
+		if _, err := OpenOldCluster(t.Context(), tt.options); chat.CodeOf(err) != tt.code || !strings.Contains(err.Error(), tt.text) {
+			t.Errorf("OpenOldCluster(%v) = %v, want %s with %q", tt.options.Dirs, err, tt.code, tt.text)
 		}
 	}
 	if made, _ := os.ReadDir(empty); len(made) > 0 {
@@ -205,22 +205,22 @@ func TestSurvivorsAfterARollback(t *testing.T) {
 	rejected := transport.Ledger{Outdated: &transport.Rejected{Node: "n1", Outdated: true}}
 	witness := transport.Ledger{Peers: map[shard.NodeID]transport.Sighting{"n1": {Start: transport.Start{Number: 1, Boot: 2, Steps: 9}}}}
 	for _, tt := range []struct {
-		name   string
-		n1, n3 remnant
-		left   Left
-		want   string // the chosen and discarded nodes, or the error
+		name    string
+		n1, n3  remnant
+		options RecoveryOptions
+		want    string // the chosen and discarded nodes, or the error
 	}{
-		{"the operator declares it", remnant{idle: true}, remnant{}, Left{RolledBack: true}, "n3 []"},
-		{"the copy was rejected", remnant{idle: true, ledger: rejected}, remnant{}, Left{}, "n3 []"},
-		{"another directory has seen more", remnant{idle: true}, remnant{ledger: witness}, Left{}, "n3 []"},
-		{"both have writes", remnant{ledger: rejected}, remnant{}, Left{}, "--prefer n1 or --prefer n3"},
-		{"the operator chooses", remnant{ledger: rejected}, remnant{}, Left{Prefer: []shard.NodeID{"n3"}}, "n3 [n1]"},
-		{"a mistyped choice", remnant{}, remnant{}, Left{Prefer: []shard.NodeID{"n4"}}, `belongs to node "n4"`},
+		{"the operator declares it", remnant{idle: true}, remnant{}, RecoveryOptions{RolledBack: true}, "n3 []"},
+		{"the copy was rejected", remnant{idle: true, ledger: rejected}, remnant{}, RecoveryOptions{}, "n3 []"},
+		{"another directory has seen more", remnant{idle: true}, remnant{ledger: witness}, RecoveryOptions{}, "n3 []"},
+		{"both have writes", remnant{ledger: rejected}, remnant{}, RecoveryOptions{}, "--prefer n1 or --prefer n3"},
+		{"the operator chooses", remnant{ledger: rejected}, remnant{}, RecoveryOptions{Prefer: []shard.NodeID{"n3"}}, "n3 [n1]"},
+		{"a mistyped choice", remnant{}, remnant{}, RecoveryOptions{Prefer: []shard.NodeID{"n4"}}, `belongs to node "n4"`},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			tt.n1.node, tt.n1.terms, tt.n3.node, tt.n3.terms = "n1", []uint64{4}, "n3", []uint64{3, 3, 3}
-			tt.left.Dirs = []string{tt.n1.write(t, w), tt.n3.write(t, w)}
-			s, err := OpenSurvivors(t.Context(), tt.left)
+			tt.options.Dirs = []string{tt.n1.write(t, w), tt.n3.write(t, w)}
+			s, err := OpenOldCluster(t.Context(), tt.options)
 			got := fmt.Sprint(err)
 			if err == nil {
 				f := s.Findings[w.groupOf("tea")]
@@ -240,15 +240,15 @@ func TestSurvivorsAfterARollback(t *testing.T) {
 func TestPreferringABystanderDecidesNothing(t *testing.T) {
 	require.Long(t)
 	t.Parallel()
-	w, left := teaWorld(t), Left{RolledBack: true, Prefer: []shard.NodeID{"n1"}}
+	w, options := teaWorld(t), RecoveryOptions{RolledBack: true, Prefer: []shard.NodeID{"n1"}}
 	for _, r := range []remnant{{node: "n1"}, {node: "n2", terms: []uint64{4}}, {node: "n3", terms: []uint64{3, 3}}} {
-		left.Dirs = append(left.Dirs, r.write(t, w))
+		options.Dirs = append(options.Dirs, r.write(t, w))
 	}
-	if _, err := OpenSurvivors(t.Context(), left); chat.CodeOf(err) != chat.Conflict {
-		t.Errorf("OpenSurvivors = %v, want a conflict", err)
+	if _, err := OpenOldCluster(t.Context(), options); chat.CodeOf(err) != chat.Conflict {
+		t.Errorf("OpenOldCluster = %v, want a conflict", err)
 	}
-	left.Prefer = append(left.Prefer, "n3")
-	s, err := OpenSurvivors(t.Context(), left)
+	options.Prefer = append(options.Prefer, "n3")
+	s, err := OpenOldCluster(t.Context(), options)
 	check(t, err)
 	defer s.Close()
 	if f := s.Findings[1]; f.From != "n3" || len(f.Discarded) != 1 {
@@ -273,8 +273,8 @@ func TestForkInTheState(t *testing.T) {
 	if len(c.Differences) != 2 || c.Differences[0].Dirs != [2]string{ahead, other} || !strings.Contains(c.Differences[0].Reason, "conversation tea") {
 		t.Errorf("differences = %+v", c.Differences)
 	}
-	if _, err := OpenSurvivors(t.Context(), Left{Dirs: []string{ahead, other}}); chat.CodeOf(err) != chat.Conflict {
-		t.Errorf("OpenSurvivors = %v, want a conflict", err)
+	if _, err := OpenOldCluster(t.Context(), RecoveryOptions{Dirs: []string{ahead, other}}); chat.CodeOf(err) != chat.Conflict {
+		t.Errorf("OpenOldCluster = %v, want a conflict", err)
 	}
 }
 
@@ -283,7 +283,7 @@ func TestRecoveryRefusesWhileAnOldNodeListens(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	check(t, err)
 	defer l.Close()
-	s := Survivors{Map: &shard.Map{Nodes: []shard.Node{{ID: "n1", Peer: "no address"}, {ID: "n2", Peer: l.Addr().String()}}}, Findings: []Finding{{}}}
+	s := OldCluster{Map: &shard.Map{Nodes: []shard.Node{{ID: "n1", Peer: "no address"}, {ID: "n2", Peer: l.Addr().String()}}}, Findings: []Finding{{}}}
 	if err := s.Refusal(t.Context(), Consent{}, Listens); err == nil || !strings.Contains(err.Error(), "address of n2 ("+l.Addr().String()+").") {
 		t.Errorf("Refusal = %v, want only n2", err)
 	}
@@ -294,7 +294,7 @@ func TestOnlyReplicasThatCanCatchUpAreReused(t *testing.T) {
 	t.Parallel()
 	older, w := teaWorld(t), teaWorld(t)
 	w.do(t, fsmtest.Epoch, fsmtest.Send("tea", "ann", newID(10), "in no log"))
-	s, err := OpenSurvivors(t.Context(), Left{Dirs: []string{
+	s, err := OpenOldCluster(t.Context(), RecoveryOptions{Dirs: []string{
 		remnant{node: "n1", terms: []uint64{3, 3}}.write(t, w), remnant{node: "n2", terms: []uint64{3}}.write(t, w), remnant{node: "n3"}.write(t, older),
 	}})
 	check(t, err)

@@ -25,8 +25,8 @@ type waiting struct {
 	capacity uint64            // of each disk
 }
 
-// run starts the nodes, and carries out an order. It then removes the bootstrap plan, as if the order had been interrupted at the last moment.
-func (w *waiting) run(order Order) (last Event, founding datadir.Plan) {
+// run starts the nodes, and carries out a spec. It then removes the bootstrap plan, as if the command had been interrupted at the last moment.
+func (w *waiting) run(spec Spec) (last Event, bootstrap datadir.Plan) {
 	t := w.t
 	t.Helper()
 	nodes := map[string]*Participant{}
@@ -35,7 +35,7 @@ func (w *waiting) run(order Order) (last Event, founding datadir.Plan) {
 		dir, err := store.OpenDir(store.LocalDisk(), path)
 		check(t, err)
 		defer dir.Close()
-		order.Peers = append(order.Peers, addr)
+		spec.Peers = append(spec.Peers, addr)
 		nodes[addr] = &Participant{
 			Options: Options{DataDir: path, Log: "segment", Logger: slog.New(slog.DiscardHandler), Free: func(string) (uint64, error) {
 				used, err := datadir.StateBytes(dir)
@@ -54,74 +54,77 @@ func (w *waiting) run(order Order) (last Event, founding datadir.Plan) {
 			},
 		}
 	}
-	nodes[order.Peers[0]].Run(t.Context(), &order, func(e *Event) error {
+	nodes[spec.Peers[0]].Run(t.Context(), &spec, func(e *Event) error {
 		last = *e
 		return nil
 	})
 	for _, p := range nodes {
 		check(t, p.Close())
 		if plan, written, _ := datadir.ReadPlan(disk.OS, p.DataDir); written {
-			founding = plan
+			bootstrap = plan
 			check(t, datadir.RemovePlan(disk.OS, p.DataDir))
 		}
 	}
 	serving.Wait()
-	return last, founding
+	return last, bootstrap
 }
 
-func (w *waiting) wantFailure(order Order, code chat.Code, text string) {
+func (w *waiting) wantFailure(spec Spec, code chat.Code, text string) {
 	w.t.Helper()
-	if got, founding := w.run(order); got.Failure == nil || got.Failure.Code != code || !strings.Contains(got.Failure.Text, text) || founding.Cluster != "" {
-		w.t.Fatalf("got the failure %+v and the cluster %q, want %s with %q", got.Failure, founding.Cluster, code, text)
+	got, bootstrap := w.run(spec)
+	failedAsWanted := got.Failure != nil && got.Failure.Code == code && strings.Contains(got.Failure.Text, text)
+	if !failedAsWanted || bootstrap.Cluster != "" {
+		w.t.Fatalf("got the failure %+v and the cluster %q, want %s with %q", got.Failure, bootstrap.Cluster, code, text)
 	}
 }
 
-func (w *waiting) wantCluster(order Order) (*Outcome, string) {
+func (w *waiting) wantCluster(spec Spec) (*Outcome, string) {
 	w.t.Helper()
-	got, founding := w.run(order)
-	if got.Outcome == nil || got.Outcome.Cluster != founding.Cluster {
-		w.t.Fatalf("got the failure %+v and the cluster %q", got.Failure, founding.Cluster)
+	got, bootstrap := w.run(spec)
+	if got.Outcome == nil || got.Outcome.Cluster != bootstrap.Cluster {
+		w.t.Fatalf("got the failure %+v and the cluster %q", got.Failure, bootstrap.Cluster)
 	}
-	return got.Outcome, founding.Cluster
+	return got.Outcome, bootstrap.Cluster
 }
 
-func TestResumedOrders(t *testing.T) {
+func TestResumedRestores(t *testing.T) {
 	c := newTea(t)
 	c.increment()
 	c.say("after")
 	c.increment()
-	order := Order{Dest: c.place.String()}
+	spec := Spec{Dest: c.place.String()}
 	w := &waiting{t: t, dirs: map[string]string{"a:1": t.TempDir(), "b:1": t.TempDir(), "c:1": t.TempDir()}, capacity: 1 << 30}
-	first, cluster := w.wantCluster(order)
+	first, cluster := w.wantCluster(spec)
 
 	c.say("too late")
 	c.increment()
 	w.dirs["d:1"] = w.dirs["a:1"]
 	delete(w.dirs, "a:1")
-	if again, id := w.wantCluster(order); id != cluster || again.Increments != first.Increments {
-		t.Errorf("after a new backup and a new address, the order restores %s with %d increments, want %s with %d", id, again.Increments, cluster, first.Increments)
+	if again, id := w.wantCluster(spec); id != cluster || again.Increments != first.Increments {
+		t.Errorf("after a new backup and a new address, the command restores %s with %d increments, want %s with %d",
+			id, again.Increments, cluster, first.Increments)
 	}
 
-	w.wantFailure(Order{Dest: order.Dest, Groups: 3}, chat.Conflict, "other options")
-	increments, err := filepath.Glob(filepath.Join(order.Dest, "log", "*", "*"))
+	w.wantFailure(Spec{Dest: spec.Dest, Groups: 3}, chat.Conflict, "other options")
+	increments, err := filepath.Glob(filepath.Join(spec.Dest, "log", "*", "*"))
 	check(t, err)
 	for _, name := range slices.Backward(increments[len(increments)-2:]) {
 		check(t, os.Remove(name))
 	}
-	w.wantFailure(order, chat.Conflict, "backups have been removed")
+	w.wantFailure(spec, chat.Conflict, "backups have been removed")
 
 	// The disks have room for one restore, but not for two.
-	order.StartOver, order.DryRun = true, true
-	planned, _ := w.run(order)
-	w.capacity, order.DryRun = 0, false
+	spec.StartOver, spec.DryRun = true, true
+	planned, _ := w.run(spec)
+	w.capacity, spec.DryRun = 0, false
 	for _, share := range planned.Outcome.Nodes {
 		w.capacity = max(w.capacity, share.NeedBytes)
 	}
-	_, second := w.wantCluster(order)
+	_, second := w.wantCluster(spec)
 	if second == cluster {
-		t.Error("the order did not start over")
+		t.Error("the command did not start over")
 	}
 
-	w.dirs["b:1"], order.StartOver = t.TempDir(), false
-	w.wantFailure(order, chat.Conflict, "--start-over")
+	w.dirs["b:1"], spec.StartOver = t.TempDir(), false
+	w.wantFailure(spec, chat.Conflict, "--start-over")
 }

@@ -3,31 +3,51 @@ package rebuild
 import (
 	"bytes"
 	"context"
+	"errors"
 
-	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// rowsAtOnce limits the number of rows in the reply to a [Read].
-const rowsAtOnce = 256
+// Row is a key of a Raft group with its value. In a patch, a nil value deletes the row.
+type Row struct{ Key, Value []byte }
 
-// Read asks for the first rows of a key range.
-type Read struct {
-	Group        shard.GroupID
-	Old          bool // in the node's directory of the old cluster
-	Lower, Upper []byte
-	Reverse      bool
-	Limit        int
+// patch writes rows without advancing the group's log index.
+func patch(state *store.GroupState, rows []Row) (err error) {
+	batch := state.Begin()
+	defer batch.Close()
+	for _, row := range rows {
+		if row.Value == nil {
+			err = batch.Delete(row.Key)
+		} else {
+			err = batch.Set(row.Key, row.Value)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return batch.Commit(state.Applied())
 }
 
-func (r *Read) in(s *store.State) (found []Write, _ error) {
+func withView(state *store.GroupState, use func(*store.View) error) error {
+	v, err := state.View()
+	if err != nil {
+		return err
+	}
+	err = use(v)
+	return errors.Join(err, v.Close())
+}
+
+// rowsAtOnce limits the number of rows in the reply to a [ReadRequest].
+const rowsAtOnce = 256
+
+func (r *ReadRequest) in(s *store.State) (found []Row, _ error) {
 	state, err := s.Group(r.Group)
 	if err != nil {
 		return nil, err
 	}
 	err = withView(state, func(v *store.View) error {
 		return v.Scan(r.Lower, r.Upper, r.Reverse, func(key, val []byte) (bool, error) {
-			found = append(found, Write{bytes.Clone(key), bytes.Clone(val)})
+			found = append(found, Row{bytes.Clone(key), bytes.Clone(val)})
 			return len(found) < min(r.Limit, rowsAtOnce), nil
 		})
 	})
@@ -38,7 +58,7 @@ func (r *Read) in(s *store.State) (found []Write, _ error) {
 type remoteRows struct {
 	ctx  context.Context //nolint:containedctx // the methods of fsm.Reader have no context parameter
 	node caller
-	of   Read
+	of   ReadRequest
 }
 
 // Get implements [fsm.Reader].
