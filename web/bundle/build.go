@@ -53,11 +53,21 @@ func build(source string) (map[string]string, error) {
 	}
 	for name, text := range files {
 		if path.Ext(name) == ".js" {
-			text = indentation.ReplaceAllString(text, "\n")
+			text = reportImports(indentation.ReplaceAllString(text, "\n"))
 		}
 		files[name] = forOldBrowsers(text)
 	}
 	return files, messages.compile(files)
+}
+
+// reportImports makes a script pass the promise of each import() to the global function onimport, if there is one. No browser API shows
+// a pending import, and the browser tests need to know when a page has settled (test/e2e/browsertest/settled.js).
+func reportImports(script string) string {
+	const call = `import("`
+	if !strings.Contains(script, call) {
+		return script
+	}
+	return strings.ReplaceAll(script, call, `$import("`) + "function $import(e){return e=import(e),self.onimport?.(e),e}\n"
 }
 
 // page is an entry point together with its lazily loaded modules.

@@ -44,11 +44,14 @@ func Long(tb testing.TB) {
 // ExtendedEnv is the environment variable that enables the tests which CI omits. `make check-extended` sets it to 1.
 const ExtendedEnv = "CHATNODE_EXTENDED"
 
-// Extended skips the test except in `make check-extended`. Call it in tests that repeat what CI already tests,
-// with an older release, another browser or further seeds.
+// IsExtended reports whether `make check-extended` is running, for a test that does more there than in CI.
+func IsExtended() bool { return os.Getenv(ExtendedEnv) == "1" }
+
+// Extended skips the test except in `make check-extended`. Call it in tests that are slow and unlikely to fail, for example because
+// they repeat what CI already tests with an older release, another browser or further seeds.
 func Extended(tb testing.TB) {
 	tb.Helper()
-	if os.Getenv(ExtendedEnv) != "1" {
+	if !IsExtended() {
 		tb.Skip("make check-extended runs this test")
 	}
 }

@@ -17,6 +17,11 @@ import (
 //go:embed driver.js
 var driverJS string
 
+// settledJS is part of [Driver]. [NewTab] also runs it at the start of every document, so that it sees the first requests of a page.
+//
+//go:embed settled.js
+var settledJS string
+
 // Input is one event that driver.js requests from the browser.
 type Input struct {
 	Type       string // "key", "text", or the DevTools protocol's name of a mouse or touch event
@@ -83,6 +88,7 @@ func Driver(t *testing.T) string {
 		const playwright = ((module) => {%s
 			return new (module.exports.InjectedScript())(window, { stableRafCount: 1, customEngines: [] });
 		})({});
-		%s}`, checks, driverJS)
+		%s
+		%s}`, checks, settledJS, driverJS)
 	return driver.script
 }

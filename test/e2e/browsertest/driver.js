@@ -1,5 +1,6 @@
 // Operates a page as a person does. An action waits for exactly one visible, enabled, stable and uncovered element, and then asks
-// the Go side for real input by calling `requestInput`. `playwright` has Playwright's checks; see driver.go.
+// the Go side for real input by calling `requestInput`. It begins and ends with a settled page; see settled.js. `playwright` has
+// Playwright's checks; see driver.go.
 globalThis.driver = (() => {
   /** @typedef {() => Element[]} Locator Returns the current candidates. It is called for each attempt, because the page may redraw. */
   /** @typedef {{ x: number, y: number }} Point */
@@ -38,10 +39,16 @@ globalThis.driver = (() => {
     return true;
   }
 
+  /** Reports whether the text that is directly inside an element is drawn. Its children may differ. @param {CSSStyleDeclaration} style */
+  function drawsText(style) {
+    const transparent = /^rgba\(.*, 0\)$|\/ 0\)$/.test(style.webkitTextFillColor); // the fill color defaults to `color`
+    return style.visibility === "visible" && !transparent && parseFloat(style.fontSize) > 0;
+  }
+
   /** Returns `textContent` without the hidden parts. @param {Element} element @returns {string} */
   function visibleText(element) {
     const textOf = (node) => {
-      if (node.nodeType === Node.TEXT_NODE) return getComputedStyle(node.parentElement).visibility === "visible" ? node.data : "";
+      if (node.nodeType === Node.TEXT_NODE) return drawsText(getComputedStyle(node.parentElement)) ? node.data : "";
       if (node.nodeType !== Node.ELEMENT_NODE || hides(getComputedStyle(node))) return "";
       return contentOf(node);
     };
@@ -49,8 +56,11 @@ globalThis.driver = (() => {
     return isVisible(element) ? contentOf(element) : "";
   }
 
+  /** Includes hidden text. Use it only to check that a text is absent, or for text that is not meant to be seen. @param {Node} node */
+  const wholeText = (node) => node.textContent;
+
   /** Returns the elements that contain a text, whether or not they are visible. @param {string} selector */
-  const all = (selector, text = "") => [...document.querySelectorAll(selector)].filter((element) => element.textContent.includes(text));
+  const all = (selector, text = "") => [...document.querySelectorAll(selector)].filter((element) => wholeText(element).includes(text));
 
   /** Returns the first visible element that shows a text. @param {string} selector */
   const find = (selector, text = "") => all(selector, text).find((element) => (text ? visibleText(element).includes(text) : isVisible(element)));
@@ -87,7 +97,7 @@ globalThis.driver = (() => {
    * @param {Locator} [hovering] what the mouse must be over for the element to appear
    */
   const withOnly = (locator, attempt, hovering) => until(async () => {
-    if (hovering && !locator().some(isUsable)) await self.hover(hovering);
+    if (hovering && !locator().some(isUsable)) await hover(hovering);
     const usable = locator().filter(isUsable);
     const obstacle = usable.length === 1 ? await attempt(usable[0]) : `${usable.length} visible and enabled elements match`;
     self.obstacle = obstacle ? `${obstacle}: ${usable.slice(0, 3).map((element) => playwright.previewNode(element)).join(", ")}` : "";
@@ -221,6 +231,46 @@ globalThis.driver = (() => {
     if (!arrived) return "it changed before the text arrived";
   }
 
+  /** @param {Locator} locator */
+  const hover = (locator) => reach(locator, {});
+
+  /** Holds a finger on an element until something appears. @param {Locator} locator @param {string} appears a selector */
+  const longPress = (locator, appears) => touch(locator, async () => {
+    if (!(await takesEffect(() => find(appears)))) return `${appears} does not appear`; // scrolling can cancel a press
+  });
+
+  /** @param {Locator} locator @param {number} dx @param {number} dy */
+  const swipe = (locator, dx, dy) => touch(locator, ({ x, y }) => send({ type: "touchMove", x: x + dx, y: y + dy }));
+
+  /** Moves the focus to an element, unless it is inside already. @param {Locator} locator */
+  const focus = (locator) => withOnly(locator, (element) => {
+    if (!element.contains(document.activeElement)) element.focus();
+    if (!element.contains(document.activeElement)) return "it does not take the focus";
+  });
+
+  /** Clicks a field unless it has the focus, and replaces its text. @param {Locator} locator @param {string} text */
+  const fill = (locator, text) => withOnly(locator, async (field) => {
+    const ready = field === document.activeElement && isVisible(field) && !coverOf(field, pointOn(field));
+    if (!ready) await click(locator);
+    if (field !== document.activeElement) return "it does not take the focus";
+    if (!playwright.elementState(field, "editable").matches) return "it is read-only";
+    if (playwright.fill(field, text) !== "needsinput") return; // it sets dates and times itself
+    return replaceSelection(field, text);
+  });
+
+  /** Chooses an option. The open list belongs to the system, so Playwright sets the value. @param {Locator} locator @param {string} value */
+  const select = (locator, value) => reach(locator, {}, (field) => {
+    const result = playwright.selectOptions(field, [{ value }]);
+    if (typeof result === "string") return result;
+  });
+
+  /** Makes an action wait until the page has settled, both before and after it. @param {(...args: any[]) => Promise<unknown>} action */
+  const settling = (action) => async (...args) => {
+    await globalThis.settled();
+    await action(...args);
+    return globalThis.settled();
+  };
+
   const self = {
     /** Why the current action is waiting. */
     obstacle: "",
@@ -230,38 +280,19 @@ globalThis.driver = (() => {
     hasTouchScreen,
     isVisible,
     visibleText,
+    wholeText,
     all,
     find,
     locate,
-    click,
-    key,
-    type,
-    /** @param {Locator} locator */
-    hover: (locator) => reach(locator, {}),
-    /** Holds a finger on an element until something appears. @param {Locator} locator @param {string} appears a selector */
-    longPress: (locator, appears) => touch(locator, async () => {
-      if (!(await takesEffect(() => find(appears)))) return `${appears} does not appear`; // scrolling can cancel a press
-    }),
-    /** @param {Locator} locator @param {number} dx @param {number} dy */
-    swipe: (locator, dx, dy) => touch(locator, ({ x, y }) => send({ type: "touchMove", x: x + dx, y: y + dy })),
-    /** Moves the focus to an element, unless it is inside already. @param {Locator} locator */
-    focus: (locator) => withOnly(locator, (element) => {
-      if (!element.contains(document.activeElement)) element.focus();
-      if (!element.contains(document.activeElement)) return "it does not take the focus";
-    }),
-    /** Clicks a field unless it has the focus, and replaces its text. @param {Locator} locator @param {string} text */
-    fill: (locator, text) => withOnly(locator, async (field) => {
-      if (field !== document.activeElement || !isVisible(field) || coverOf(field, pointOn(field))) await click(locator);
-      if (field !== document.activeElement) return "it does not take the focus";
-      if (!playwright.elementState(field, "editable").matches) return "it is read-only";
-      if (playwright.fill(field, text) !== "needsinput") return; // it sets dates and times itself
-      return replaceSelection(field, text);
-    }),
-    /** Chooses an option. The open list belongs to the system, so Playwright sets the value. @param {Locator} locator @param {string} value */
-    select: (locator, value) => reach(locator, {}, (field) => {
-      const result = playwright.selectOptions(field, [{ value }]);
-      if (typeof result === "string") return result;
-    }),
+    click: settling(click),
+    key: settling(key),
+    type: settling(type),
+    hover: settling(hover),
+    longPress: settling(longPress),
+    swipe: settling(swipe),
+    focus: settling(focus),
+    fill: settling(fill),
+    select: settling(select),
   };
   return self;
 })();

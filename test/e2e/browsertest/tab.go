@@ -54,6 +54,9 @@ func NewTab(parent context.Context, tb testing.TB, options ...chromedp.ContextOp
 	if err == nil {
 		_, err = chromedp.Call(ctx, runtime.AddBinding, runtime.AddBindingParams{Name: inputBinding})
 	}
+	if err == nil {
+		_, err = chromedp.Call(ctx, page.AddScriptToEvaluateOnNewDocument, page.AddScriptToEvaluateOnNewDocumentParams{Source: settledJS})
+	}
 	if err != nil {
 		tb.Fatal(err)
 	}

@@ -105,7 +105,7 @@ func groupMentions(w writer) {
 	w.clicks(talkBox)
 	w.types("Ask @help")
 	call[string](w.person, "says", "#offers", "Help desk")
-	w.expects(".composer .left", "e.textContent", "")
+	w.expects(".composer .left", "wholeText(e)", "")
 	w.presses("Enter")
 	call[string](w.person, "says", ".composer .left", "notifies 1 member")
 	inspect(w.person, "a user group in a draft")

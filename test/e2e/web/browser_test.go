@@ -139,10 +139,10 @@ func (p *person) visit(url string) {
 	}
 }
 
-// attach adds the driver and testdata/person.js to a new document.
+// attach adds the driver and testdata/person.js to a new document, and waits until the page has settled.
 func (p *person) attach() {
 	p.t.Helper()
-	run[any](p, browsertest.Driver(p.t)+personJS+";0")
+	run[any](p, browsertest.Driver(p.t)+personJS+";settled()")
 }
 
 // call runs a function of testdata/person.js in the page, waits for it and gives its result.

@@ -35,7 +35,7 @@ func TestComposerCommands(t *testing.T) {
 	w.submits(threadBox, "/remind me to rest tomorrow")
 	call[string](ann, "says", ".side .command-failure", "needs a connection")
 	w.expects(threadBox, "e.value", "/remind me to rest tomorrow")
-	w.expects(".side .mine", "e.textContent", "")
+	w.expects(".side .mine", "wholeText(e)", "")
 }
 
 // submits replaces the text of a composer, and presses Enter.

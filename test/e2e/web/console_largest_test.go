@@ -46,7 +46,7 @@ func TestConsoleOfTheLargestCluster(t *testing.T) {
 		const firstRow = ".lookup + .wide tbody tr:first-child th"
 		call[bool](ops, "press", `nav a[href="/console`+page.path+`"]`, "")
 		call[string](ops, "says", firstRow, page.first)
-		if size := run[int](ops, `document.querySelectorAll("main *").length + document.querySelector("main").textContent.length`); size > 4000 {
+		if size := run[int](ops, `document.querySelectorAll("main *").length + driver.wholeText(document.querySelector("main")).length`); size > 4000 {
 			t.Errorf("/console%s has %d elements and characters", page.path, size)
 		}
 		fitsLongValues(ops, "/console"+page.path)

@@ -113,11 +113,11 @@ func pastedRichText(w writer) {
 
 func draftsFollowTheirMessage(w writer) {
 	call[bool](w.person, "announces", ".talk > [aria-live=polite]", "") // the announcer is loaded lazily, and ignores earlier messages
-	run[any](w.person, "person.drawn()")
+	run[any](w.person, "settled()")
 	w.receives("The alarm code is 0815")
 	call[bool](w.person, "announces", "[aria-live=polite]", "0815")
 	w.must(w.bob.Erase(w.t.Context(), w.conv, 3))
-	w.expects("body", `e.textContent.includes("0815")`, "false")
+	w.expects("body", `wholeText(e).includes("0815")`, "false")
 
 	call[bool](w.person, "choose", "4711", "Reply")
 	call[string](w.person, "says", ".composer .context", "4711")
@@ -245,5 +245,5 @@ func disabledUser(w writer) {
 	call[bool](w.person, "press", `[aria-label="New conversation"]`, "")
 	call[bool](w.person, "fill", "#people", "bob")
 	call[string](w.person, "says", "dialog .error", "Account disabled: bob")
-	w.expects("#found", "e.textContent", "")
+	w.expects("#found", "wholeText(e)", "")
 }

@@ -45,7 +45,7 @@ func TestControls(t *testing.T) {
 	call[bool](ann, "gone", ".composer .context") // the poll has taken the quote
 	votes := func(want string) {
 		t.Helper()
-		w.expects(".option", `e.querySelector("b").textContent + " " + e.ariaPressed`, want)
+		w.expects(".option", `text(e.querySelector("b")) + " " + e.ariaPressed`, want)
 	}
 	votes("1 true|0 false")
 	w.must(bob.Vote(t.Context(), w.conv, offer+2, 1))

@@ -54,7 +54,7 @@ func schedulingWithLostResponses(laptop, phone writer) {
 	laptop.losesResponse()
 	phone.expects(".scheduled-link", "text(e)", "Scheduled messages: 1")
 	call[bool](laptop.person, "press", "dialog .btn", "Cancel")
-	phone.expects(".scheduled-link", "e.textContent", "")
+	phone.expects(".scheduled-link", "wholeText(e)", "")
 	laptop.expects(talkBox, "e.value", "Hello")
 
 	schedule()

@@ -176,7 +176,7 @@ func TestScriptTag(t *testing.T) {
 
 	ann.reload()
 	call[string](ann, "says", ".list", "ann")
-	if text := run[string](ann, "document.body.textContent"); strings.Contains(text, "how can I help?") {
+	if text := run[string](ann, "driver.wholeText(document.body)"); strings.Contains(text, "how can I help?") {
 		t.Errorf("the web client shows the site's conversation: %s", text)
 	}
 }

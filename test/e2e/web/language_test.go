@@ -188,7 +188,7 @@ const coveredText = `[...document.querySelectorAll(".bubble")].filter((bubble) =
     if ([...range.getClientRects()].some(covers)) return true;
   }
   return false;
-}).map((bubble) => bubble.textContent)`
+}).map(driver.wholeText)`
 
 // TestMixedDirections shows left-to-right and right-to-left messages in a page of each direction.
 func TestMixedDirections(t *testing.T) {

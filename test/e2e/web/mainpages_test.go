@@ -62,7 +62,7 @@ func unreadPage(w writer) {
 
 	call[bool](w.person, "press", `[data-conv="unread"] .mark-read`)
 	w.expects(texts, "text(e)", "direct")
-	w.expects(":focus", "e.textContent", "Mark as read: bob") // the name is for screen readers
+	w.expects(":focus", "wholeText(e)", "Mark as read: bob") // the name is for screen readers
 	w.stroke(input.DispatchKeyEventParams{Key: "Escape", Code: "Escape", Modifiers: shift})
 	call[bool](w.person, "press", "dialog button", "Mark all as read")
 	call[string](w.person, "says", ".main-page", "No unread conversations")

@@ -140,7 +140,7 @@ func TestTeamStory(t *testing.T) {
 	}
 
 	call[string](ann, "says", ".system", "banned eve")
-	writer{person: ann}.expects(".log", "e.textContent.includes('Cheap')", "false")
+	writer{person: ann}.expects(".log", "wholeText(e).includes('Cheap')", "false")
 	for range 2 { // the second time after a reload
 		call[string](eve, "says", ".closed", "You are banned")
 		call[bool](eve, "gone", ".log .msg, .composer, .join-bar")
@@ -207,7 +207,7 @@ func (tm team) moderateInChat(ann, eve *person, n *clustertest.Node) {
 	ann.review("moderation ban")
 	call[bool](ann, "press", "dialog button", "Ban")
 	call[bool](ann, "gone", "dialog")
-	writer{person: ann}.expects(".log", "e.textContent.includes('Cheap')", "false")
+	writer{person: ann}.expects(".log", "wholeText(e).includes('Cheap')", "false")
 	call[string](eve, "says", ".closed", "You are banned")
 	if got := links(); got != "0 <nil>" {
 		t.Errorf("after the ban, there are %s links", got)

@@ -11,6 +11,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/chatnode/chatnode/client"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/test/e2e/browsertest"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
@@ -71,6 +72,7 @@ func TestPage(t *testing.T) {
 				call[string](ann, "says", ".page h2, .side h2", "")
 			}
 			accessible(ann)
+			accessibleIn(ann, dark(phone())) // so that CI sees the dark theme and the narrow layout of the main screens
 		}
 		for _, page := range []string{"Notifications", "Devices", "Password", "Appearance"} {
 			call[bool](ann, "press", ".rowb", page)
@@ -95,19 +97,29 @@ func TestPage(t *testing.T) {
 	})
 }
 
-// accessible looks for what axe calls a violation, in a wide window that is light and a narrow one
-// that is dark. With CHATNODE_SLOW it also looks at the two others, which take as long again.
+// accessible looks for what axe calls a violation in a wide window that is light. make check-extended adds a narrow one that is dark,
+// and CHATNODE_SLOW the two other combinations.
 func accessible(p *person) {
+	p.t.Helper()
+	windows := []window{laptop()}
+	if require.IsExtended() {
+		windows = append(windows, dark(phone()))
+	}
+	if os.Getenv("CHATNODE_SLOW") != "" {
+		windows = append(windows, dark(laptop()), phone())
+	}
+	accessibleIn(p, windows...)
+}
+
+func dark(w window) window {
+	w.dark = true
+	return w
+}
+
+func accessibleIn(p *person, windows ...window) {
 	p.t.Helper()
 	if !run[bool](p, "!!globalThis.axe") {
 		run[any](p, axe(p.t)+";0")
-	}
-	wide, narrow := laptop(), phone()
-	narrow.dark = true
-	windows := []window{wide, narrow}
-	if os.Getenv("CHATNODE_SLOW") != "" {
-		wide.dark, narrow.dark = true, false
-		windows = append(windows, wide, narrow)
 	}
 	for _, w := range windows {
 		p.resize(w)

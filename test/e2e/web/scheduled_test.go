@@ -31,7 +31,7 @@ func scheduleAndRemind(laptop, phone writer) {
 	accessible(phone.person)
 	call[bool](phone.person, "press", item+" .btn", "Send now")
 	phone.sent("Good morning, @bob", "bob")
-	phone.expects(item, "e.textContent", "")
+	phone.expects(item, "wholeText(e)", "")
 	call[bool](phone.person, "press", "dialog .btn", "Close")
 
 	ann := program(laptop.t, laptop.cluster, "ann")
@@ -55,7 +55,7 @@ func remindAndFail(laptop, phone writer, ann *client.Client) {
 	laptop.shot("reminder")
 	accessible(laptop.person)
 	call[bool](laptop.person, "press", alert+" .btn", "Done")
-	phone.expects(alert, "e.textContent", "")
+	phone.expects(alert, "wholeText(e)", "")
 
 	laptop.becomes(chat.Reader)
 	laptop.must(ann.Schedule(ctx, chat.Scheduled{Kind: chat.ScheduledMessage, Conv: laptop.conv, Text: "Too late", DueMS: time.Now().UnixMilli()}))
@@ -63,5 +63,5 @@ func remindAndFail(laptop, phone writer, ann *client.Client) {
 	phone.shot("scheduled message failed")
 	call[bool](phone.person, "press", alert+" .btn", "Delete")
 	phone.clicks("dialog .btn.stop")
-	laptop.expects(alert+", .scheduled-entry", "e.textContent", "")
+	laptop.expects(alert+", .scheduled-entry", "wholeText(e)", "")
 }

@@ -144,7 +144,7 @@ func focusIsKept(w writer) {
 	call[bool](w.person, "key", ".log", "ArrowUp", map[string]bool{})
 	w.presses("Delete")
 	enter("dialog[open] .btn.stop", "")
-	w.expects(".log:focus-within:not(:has(dialog))", "e.textContent.includes('mine')", "false")
+	w.expects(".log:focus-within:not(:has(dialog))", "wholeText(e).includes('mine')", "false")
 	w.presses("ArrowUp")
 	onQuestion()
 	for range 2 { // the message's keys work again afterward
@@ -171,7 +171,7 @@ func messageRendersOneRow(w writer) {
 	w.visit(w.cluster.Nodes[0].URL() + "/")
 	run[any](w.person, `{ const encode = encodeURIComponent; window.encoded = new Set(); encodeURIComponent = (id) => encoded.add(id) && encode(id); } 0`)
 	w.conv = "row4"
-	const badge = `person.find('.conv[href="/c/row4"] .badge')?.textContent`
+	const badge = `driver.all('.conv[href="/c/row4"] .badge').map(driver.visibleText).join()`
 	var rendered string
 	for round := 0; round < 20 && rendered != "row4"; round++ {
 		run[any](w.person, "encoded.clear(); window.before = "+badge+"; 0")

@@ -13,7 +13,7 @@ import (
 // recordAnnouncements collects everything that a screen reader would announce.
 const recordAnnouncements = `window.announced = [];
 new MutationObserver((changes) => {
-  for (const { target, addedNodes } of changes) if (target.matches?.("p.sr[aria-live]")) announced.push(...[...addedNodes].map((n) => n.textContent));
+  for (const { target, addedNodes } of changes) if (target.matches?.("p.sr[aria-live]")) announced.push(...[...addedNodes].map(driver.wholeText));
 }).observe(document.body, { childList: true, subtree: true }); 0`
 
 // skipAMinute makes the next timer of almost a minute fire immediately, and advances the page's clocks by that time

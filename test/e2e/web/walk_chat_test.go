@@ -296,7 +296,7 @@ func tourEncryption(s screen) {
 	second.show("encryption.verifyWithDevice", "encryption.qrCode")
 	s.show("encryption.linkDevice", "#code")
 	second.see("encryption.typeCode")
-	s.fill("#code", run[string](second.person, `document.querySelector(".spelled .sr").textContent`))
+	s.fill("#code", run[string](second.person, `driver.wholeText(document.querySelector(".spelled .sr"))`))
 	s.tap("dialog .btn.main:enabled")
 	call[bool](s.person, "gone", "dialog")
 	s.see("encryption.linked")

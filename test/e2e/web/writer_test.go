@@ -85,11 +85,12 @@ func (w writer) clicks(selector string) {
 }
 
 // expects waits until an expression gives want for the elements e of a selector, joined by |.
-// The expression can use text(e) for the visible text. A hidden element adds a mark to any result that is not empty.
+// The expression can use text(e) for the visible text, and wholeText(e) to check that not even hidden text is there. A hidden element
+// adds a mark to any result that is not empty.
 func (w writer) expects(selector, expression, want string) {
 	w.t.Helper()
 	script := fmt.Sprintf(`driver.all(%q).map((e) => {
-		const text = driver.visibleText;
+		const { visibleText: text, wholeText } = driver;
 		const result = (%s) ?? "";
 		return result === "" || driver.isVisible(e) ? result : result + " (hidden)";
 	}).join("|")`, selector, expression)

@@ -145,7 +145,7 @@ func shownAsWritten(w writer) {
 	w.pastes("\n" + table + "\n")
 	w.presses("Enter")
 	w.sent(table)
-	w.expects(".mine[data-seq] .text", "e.innerText", "\tQ1\tQ2\n    2*x + 3*y")
+	w.expects(".mine[data-seq] .text", "text(e) && e.innerText", "\tQ1\tQ2\n    2*x + 3*y") // only innerText shows collapsed spaces
 	w.presses("ArrowUp")
 	const edited = "  a**b tins\n3. green\n17. black"
 	call[bool](w.person, "write", edited)
@@ -181,7 +181,7 @@ func draftsAreKept(w writer) {
 	call[bool](w.person, "keepsKey", "agreed/draft/drafts") // the broken storage has lost the record of the upload, so the draft would return
 	w.clicks(talkBox)
 	w.presses("Enter")
-	w.expects(".mine[data-seq] .text", "e.innerText", "no pause")
+	w.expects(".mine[data-seq] .text", "text(e)", "no pause")
 	w.presses("ArrowUp")
 	call[string](w.person, "holds", "no pause")
 	call[bool](w.person, "fill", talkBox, "half an edit")

@@ -1,6 +1,6 @@
 // What a person does with files, as further functions of person.js. All files are made here.
 {
-  const { until, find, drawn } = person;
+  const { until, find } = person;
   const canary = "PLACE-OF-THE-TEA-GARDEN"; // stands in the GPS data of a photo
 
   function painting(width, height, hue) {
@@ -84,7 +84,7 @@
       await Promise.resolve(); // it is drawn by now, and no timer can have put it out
       const lit = !!find(".drop");
       find(`${part} .log`).dispatchEvent(new DragEvent("drop", init));
-      await drawn();
+      await settled();
       return lit;
     },
     // Answers the system's chooser, which a button has opened.
@@ -92,7 +92,7 @@
       const input = await until(() => document.querySelector("input.chooser"));
       input.files = (await transferOf(names, size)).files;
       input.dispatchEvent(new Event("change"));
-      await drawn();
+      await settled();
       return true;
     },
     pressLabel: (label, part = "body") => person.press(`${part} [aria-label^="${label}"]`),
@@ -111,7 +111,7 @@
     async goTo(address) {
       history.pushState(null, "", address);
       dispatchEvent(new PopStateEvent("popstate"));
-      await drawn();
+      await settled();
       return true;
     },
     // Sends what is in the box, and tells whether its bubble was there in the next frame, with a ring.

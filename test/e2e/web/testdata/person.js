@@ -1,11 +1,6 @@
 // What a person does and sees in the web client. All functions wait until it can be done. It builds on browsertest/driver.js.
 globalThis.person = (() => {
-  const { find, locate, until, visibleText } = driver;
-  // The page redraws in a microtask and runs effects in the task after it, so both are over when this resolves.
-  const drawn = async () => {
-    await Promise.resolve();
-    await new Promise((done) => setTimeout(done));
-  };
+  const { find, locate, until, visibleText, wholeText } = driver;
   const painted = () => new Promise((done) => requestAnimationFrame(() => setTimeout(done)));
   const result = (request) => new Promise((done, fail) => Object.assign(request, { onsuccess: () => done(request.result), onerror: fail }));
   let storedKeys; // as of the last look
@@ -18,6 +13,7 @@ globalThis.person = (() => {
     return values;
   };
   const texts = () => driver.all(".msg:not(.failed) .text").map(visibleText);
+  const rowOf = (start) => driver.all(".msg", start).find((row) => visibleText(row.querySelector(".text")).startsWith(start));
   const isAnnounced = (selector, text) => driver.all(selector, text).some((e) => e.checkVisibility() && !e.closest("[aria-hidden=true]"));
 
   const { fetch, setTimeout: startTimer } = globalThis;
@@ -30,7 +26,6 @@ globalThis.person = (() => {
   const self = {
     find,
     until,
-    drawn,
     painted,
     paints: () => Promise.race([painted().then(() => true), new Promise((done) => setTimeout(done, 5000, false))]),
     // What helps to understand why a test waits in vain.
@@ -73,7 +68,7 @@ globalThis.person = (() => {
     },
     // Waits until the node has given those answers. Later ones are not held.
     async stopHolding() {
-      await drawn();
+      await settled();
       await until(() => early.length);
       Object.assign(globalThis, { fetch });
       await Promise.all(early.splice(0));
@@ -151,7 +146,7 @@ globalThis.person = (() => {
         const { href } = location;
         await driver.click(() => driver.all("button.back").filter(driver.isVisible).slice(-1)); // a panel covers its conversation
         await until(() => location.href !== href);
-        await drawn();
+        await settled();
       }
       return true;
     },
@@ -160,11 +155,7 @@ globalThis.person = (() => {
       await self.says(".log .msg");
       return true;
     },
-    async fill(selector, text) {
-      await driver.fill(locate(selector), text);
-      await drawn();
-      return true;
-    },
+    fill: (selector, text) => driver.fill(locate(selector), text),
     // Waits until the text is kept on the device.
     async type(selector, text) {
       await self.fill(selector, text);
@@ -176,14 +167,12 @@ globalThis.person = (() => {
     // Presses a key in an element, or without a selector wherever the focus is.
     async key(selector, key, modifiers) {
       if (selector) await driver.focus(locate(selector));
-      await driver.key(key, modifiers);
-      await drawn();
-      return true;
+      return driver.key(key, modifiers);
     },
     // Presses Enter as an input method reports it. No browser protocol produces these events.
     async composingEnter(properties) {
       document.activeElement.dispatchEvent(new KeyboardEvent("keydown", { key: "Enter", bubbles: true, cancelable: true, ...properties }));
-      await drawn();
+      await settled();
       return true;
     },
     // Waits until what has this name, or this text, has the focus.
@@ -216,16 +205,12 @@ globalThis.person = (() => {
     },
     says: async (selector, text) => visibleText(await until(() => find(selector, text))),
     // Like says, but the result includes hidden text, for tests of what must be absent.
-    wholeText: async (selector, text) => (await until(() => find(selector, text))).textContent,
+    wholeText: async (selector, text) => wholeText(await until(() => find(selector, text))),
     // Waits for text that is meant for screen readers, and therefore need not be visible.
     announces: (selector, text) => until(() => isAnnounced(selector, text)),
     // What arrives is read out, or how much when it comes at the same time.
     hears: (text) => until(() => [text, "new messages"].some((heard) => isAnnounced("[aria-live=polite]", heard))),
-    async press(selector, text, options) {
-      await driver.click(locate(selector, text), options);
-      await drawn();
-      return true;
-    },
+    press: (selector, text, options) => driver.click(locate(selector, text), options),
     rightClick: (selector, text) => self.press(selector, text, { button: "right" }),
     hover: (selector, text) => driver.hover(locate(selector, text)),
     focus: (selector, text) => driver.focus(locate(selector, text)),
@@ -256,28 +241,23 @@ globalThis.person = (() => {
     },
     // Goes up to the first message that begins so, and tells where it stands.
     async lookAt(start) {
-      const row = await until(() => [...document.querySelectorAll(".msg")].find((e) => e.querySelector(".text").textContent.startsWith(start)));
+      const row = await until(() => rowOf(start));
       row.scrollIntoView({ block: "center" });
       await painted();
       return self.placeOf(start);
     },
     async placeOf(start) {
-      const row = [...document.querySelectorAll(".msg")].find((e) => e.querySelector(".text").textContent.startsWith(start));
+      const row = rowOf(start);
       return row ? row.getBoundingClientRect().top : -1e6;
     },
     async newest() {
       const log = await until(() => document.querySelector(".log"));
-      // The module that handles the key may still be loading.
-      let handled = false;
-      const notice = (event) => (handled = event.defaultPrevented);
-      addEventListener("keydown", notice);
-      while (!handled) await self.key(".talk .log", "End");
-      removeEventListener("keydown", notice);
+      await self.key(".talk .log", "End");
       return until(() => log.scrollHeight - log.scrollTop - log.clientHeight < 48);
     },
     // How many messages are in the page once so many new ones came below the reader.
     async messagesWith(fresh) {
-      await until(() => find(".jump .badge")?.textContent === String(fresh));
+      await until(() => driver.all(".jump .badge").map(visibleText).includes(String(fresh)));
       return document.querySelectorAll(".log .msg").length;
     },
     // Scrolls up so many pixels, and tells how far the page was off at the worst step, and by how many entries it went.
@@ -313,7 +293,7 @@ globalThis.person = (() => {
       } catch {
         // The policy refuses it even earlier.
       }
-      await drawn();
+      await settled();
       const links = [...document.querySelectorAll("a[href]")].map((a) => a.protocol).filter((p) => !/^https?:$/.test(p));
       return { ran: !!globalThis.ran, images: document.querySelectorAll("img, iframe, b b, h1 *").length, links };
     },

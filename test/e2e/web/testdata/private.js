@@ -154,10 +154,10 @@
     },
     // How many ms it takes from a list that stands to the first 60 messages of a conversation, which it has not read.
     async timeToOpen(conv) {
-      await until(() => [...document.querySelectorAll(".conv")].every((row) => row.textContent.includes("Order 119")) && find(".conv"));
+      await until(() => [...document.querySelectorAll(".conv")].every((row) => driver.wholeText(row).includes("Order 119")) && find(".conv"));
       await until(async () => (await person.loaded()).some((address) => address.includes("/lazy/install.js"))); // the last that a page loads
       const start = performance.now();
-      await goTo(`/c/${conv}/3`);
+      void goTo(`/c/${conv}/3`); // waiting for the page to settle would be measured too
       await until(() => find(".msg", "Order 1:"));
       await person.painted();
       return performance.now() - start;

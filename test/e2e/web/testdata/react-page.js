@@ -20,7 +20,7 @@
 
   const pane = ".chatnode-pane:not(.chatnode-thread)";
   const all = (selector) => [...document.querySelectorAll(selector)];
-  const textOf = (message) => message.querySelector(".chatnode-text")?.textContent ?? "";
+  const textOf = (message) => [...message.querySelectorAll(".chatnode-text")].map(driver.wholeText)[0] ?? ""; // identifies the message
   const isStored = (message) => !!message.closest("li").querySelector("[data-end]");
   const numbered = () => all(`${pane} .chatnode-message`).filter((message) => /^\w+ #\d+$/.test(textOf(message)));
 
@@ -64,7 +64,7 @@
     /** Waits for a number of stored messages, and returns all numbered texts. @param {number} count */
     async stored(count) {
       await person.until(() => numbered().filter(isStored).filter(driver.isVisible).length >= count);
-      return numbered().map(textOf);
+      return numbered().map((message) => driver.visibleText(message.querySelector(".chatnode-text")));
     },
     /** @param {string} name @param {BlobPart} [contents] a photo by default */
     async attach(name, contents) {
@@ -128,7 +128,7 @@
     inView: (selector, text) => person.until(() => all(selector).some((e) => top(e) > 0 && top(e) < innerHeight && driver.visibleText(e).includes(text))),
     /** Waits until the open conversation has fewer unread messages than `count`, and returns their number. @param {number} count */
     async unreadBelow(count) {
-      const unread = () => Number(document.querySelector("[aria-current] .chatnode-badge")?.textContent.replace(/\D/g, "") ?? 0);
+      const unread = () => Number(all("[aria-current] .chatnode-badge").map(driver.visibleText).join().replace(/\D/g, ""));
       await person.until(() => unread() < count);
       return unread();
     },

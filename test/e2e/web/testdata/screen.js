@@ -99,7 +99,7 @@
       await person.says(`${row("many")} .badge`, "51");
       go("/c/many");
       await person.says(".log .unread", "51 new");
-      await until(() => Number(all(`${row("many")} .badge`)[0].textContent) < 51); // she has seen where the new messages begin
+      await until(() => parseInt(driver.visibleText(all(`${row("many")} .badge`)[0])) < 51); // she has seen where the new messages begin
       await person.newest();
       await person.gone(`${row("many")} .badge`);
     },
@@ -148,7 +148,7 @@
     },
     async "today becomes yesterday"() {
       await enter("night");
-      await later(25 * 3_600_000, () => until(() => !/Today|:/.test(all(`.day, ${row("night")} time`).map((e) => e.textContent).join())));
+      await later(25 * 3_600_000, () => until(() => !/Today|:/.test(all(`.day, ${row("night")} time`).map(driver.wholeText).join())));
     },
     async "a contact is found and watched without a conversation"() {
       await api("ann", "PUT", "/contacts/cas", {});

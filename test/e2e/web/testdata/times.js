@@ -1,8 +1,8 @@
 // Measures how long the web client takes, in ms: the median and the slowest of what is repeated.
 // It dispatches events itself, because the driver's checks and round trips would be measured too.
 person.times = async () => {
-  const { drawn } = person;
-  const find = (selector, text) => [...document.querySelectorAll(selector)].find((e) => e.textContent.includes(text));
+  const nextTask = () => new Promise((done) => setTimeout(done));
+  const find = (selector, text) => [...document.querySelectorAll(selector)].find((e) => driver.wholeText(e).includes(text));
   const type = (field, value) => Object.assign(field, { value }).dispatchEvent(new InputEvent("input", { bubbles: true }));
   const frame = () => new Promise((done) => requestAnimationFrame(done));
   const layOut = () => document.body.offsetHeight;
@@ -28,12 +28,12 @@ person.times = async () => {
     type(box(), `bubble ${i}.`);
     await Promise.resolve();
     box().dispatchEvent(new KeyboardEvent("keydown", { key: "Enter", bubbles: true, cancelable: true }));
-    while (!find(".msg", `bubble ${i}.`)) await drawn();
+    while (!find(".msg", `bubble ${i}.`)) await nextTask();
   });
-  const titles = [...document.querySelectorAll(".conv b")].map((e) => e.textContent).slice(0, 2);
+  const titles = [...document.querySelectorAll(".conv b")].map(driver.wholeText).slice(0, 2);
   out["switch conversation"] = await of(20, async (i) => {
     find(".conv", titles[i % 2]).click();
-    while (!find(".talk .who", titles[i % 2]) || !document.querySelector(".log .msg")) await drawn();
+    while (!find(".talk .who", titles[i % 2]) || !document.querySelector(".log .msg")) await nextTask();
   });
   return out;
 };

@@ -1,7 +1,7 @@
 // Adds functions to person.js that operate a page in any language, and that find text which is not translated or does not fit.
 // pseudolocale_test.go describes the format of a pseudo-translation.
 {
-  const { until, drawn } = person;
+  const { until, wholeText } = driver;
 
   /** Text that is the same in every language: user content, code and the server's log. */
   const verbatim = 'code, pre, kbd, .mono, [translate="no"], [lang="en"]';
@@ -19,8 +19,8 @@
 
   /** Returns the text of an element as one reads it. Children that are separate boxes or separate messages become line breaks. */
   function lineOf(element) {
-    const flows = (child) => getComputedStyle(child).display === "inline" && !child.matches(".num, kbd") && !child.textContent.includes("[");
-    return [...element.childNodes].map((node) => (node instanceof Text || flows(node) ? node.textContent : "\n")).join("");
+    const flows = (child) => getComputedStyle(child).display === "inline" && !child.matches(".num, kbd") && !wholeText(child).includes("[");
+    return [...element.childNodes].map((node) => (node instanceof Text || flows(node) ? wholeText(node) : "\n")).join("");
   }
 
   /** Returns an element's own visible strings and accessible names, each with its source. */
@@ -107,7 +107,7 @@
     const candidates = driver.all(selector).filter((element) => scope.contains(element));
     if (!pattern) return candidates.filter(driver.isVisible);
     const expression = new RegExp(pattern, "s");
-    const textsOf = (element) => [element.getAttribute("aria-label") ?? "", expression.test(element.textContent) ? driver.visibleText(element) : ""];
+    const textsOf = (element) => [element.getAttribute("aria-label") ?? "", expression.test(wholeText(element)) ? driver.visibleText(element) : ""];
     const matches = candidates
       .flatMap((element) => textsOf(element).filter((text) => expression.test(text)).map(({ length }) => ({ element, length })))
       .filter(({ element }) => driver.isVisible(element));
@@ -118,7 +118,6 @@
   Object.assign(person, {
     async tap(target) {
       await driver.click(() => locate(target));
-      await drawn();
       return true;
     },
     async closeDialog() {
@@ -129,7 +128,7 @@
     // Waits for an element, and then checks the whole page. `containers` is null unless the page is in a pseudo-locale.
     async audit(target, containers) {
       await until(() => locate(target).length > 0);
-      await drawn();
+      await settled();
       for (const animation of document.getAnimations()) if (Number.isFinite(animation.effect.getComputedTiming().endTime)) animation.finish();
       const [findings, codes] = [[], []];
       for (const element of document.querySelectorAll("head title, body *:not(noscript, path, g, .signs *)")) {

@@ -13,7 +13,7 @@ render(<App />);
 const plain = (text) => text.replace(/[\u2066-\u2069]/g, "");
 const all = (selector) => [...(document.querySelector("[aria-modal]") ?? document).querySelectorAll(selector)].filter((e) => !e.closest("[aria-hidden=true]"));
 const labelOf = (node) => (node.ariaHidden ? "" : plain(node.data ?? node.ariaLabel ?? [...node.childNodes].map(labelOf).join("")));
-const messagesWith = (text) => all("[data-testid=chatnode-text]").filter((element) => plain(element.textContent).includes(text) && driver.isVisible(element));
+const messagesWith = (text) => all("[data-testid=chatnode-text]").filter((element) => plain(driver.visibleText(element)).includes(text));
 const list = () => all("[data-testid=chatnode-messages]")[0];
 
 function onScreen(text) {
@@ -33,13 +33,11 @@ Object.assign(reactPage, {
         const exact = buttons.filter((button) => labelOf(button) === label);
         return exact.length > 0 ? exact : buttons;
       });
-      await person.drawn();
     }
     return true;
   },
   async enter(text) {
     await driver.fill(() => all("textarea, input").slice(0, 1), text); // the form of a new group also has a title
-    await person.drawn();
     return true;
   },
   send: (text) => reactPage.enter(text).then(() => reactPage.tap("Send")),
