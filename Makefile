@@ -8,7 +8,7 @@ SHELL := /bin/bash
 
 BIN := bin
 
-.PHONY: help dev build test test-services test-integration test-web test-system slow check check-changed check-extended vet lint fmt fuzz bench deps generate sdk demo clean
+.PHONY: help dev build test test-services test-integration test-web test-system slow check check-changed check-extended stress vet lint fmt fuzz bench deps generate sdk demo clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "%-18s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -46,6 +46,9 @@ check-changed: ## run the checks that the changes since BASE can affect; DRY_RUN
 
 check-extended: ## run what CI omits: more tests with older releases, more browsers and the packages of the latest release
 	@scripts/test.sh extended
+
+stress: ## run the tests that are new or changed since BASE, or those in RUN, 30 times under load
+	@scripts/test.sh stress
 
 vet: ## run go vet and check the formatting
 	scripts/go.sh vet -tags e2e ./...

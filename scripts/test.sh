@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs test tiers. See docs/internals/testing.md.
 #
-#   scripts/test.sh lint|fast|services|integration|web|system|extended
+#   scripts/test.sh lint|fast|services|integration|web|system|extended|stress
 #
 # The steps run one after another, because the nodes under test keep their real timeouts and miss
 # them on an overloaded machine. All steps run even if one fails; the last line lists the failures.
@@ -10,6 +10,7 @@
 #   TEST_ALL_TIERS=1    promises that the integration tier also runs, so that the services tier can omit what it would repeat
 #   TEST_DURATIONS=1    saves the duration of each test in STEP.durations
 #   TEST_ONLY           restricts the steps to what scripts/affected.sh has printed
+#   BASE, RUN, COUNT    select and repeat the tests of the stress tier
 set -uo pipefail
 cd "$(dirname "$0")/.."
 source scripts/steps.sh
@@ -38,8 +39,13 @@ later_packages=(
 # The race detector runs on the concurrent packages except these, which inspect the source tree,
 # start no goroutines (test/arch enforces that for the state machines), or test separate processes.
 no_race_packages=(./test/... ./bench/... ./fsm/... ./sealed ./web/bundle ./internal/testkit/check)
-# The randomized tests of these packages are slow with the race detector, so they run with it on
-# few seeds (-short), and without it on all seeds.
+# These packages spend their time computing, which the race detector makes several times slower. The integration tier runs them without it,
+# and the extended tier with it. The tests of ./node still run their server code with the race detector.
+extended_race_packages=(
+	./auth ./cmd/... ./export ./internal/{clustertime,s3,testkit/...} ./node/{datadir,rebuild} ./service/{account/...,backup}
+	./shard/store/{boltlog,pebblelog,rowbuf,seglog}
+)
+# The same holds for these, but their randomized tests are so slow that the race detector gets only few seeds (-short).
 seeded_packages=(./shard/{store,mover,placement} ./service/{search,feedcache})
 # These packages run many tests one at a time, so they start first. Otherwise, their step would end with only one busy core.
 long_packages=(./test/simulated)
@@ -115,20 +121,25 @@ concurrent() {
 		sed 's|/[^/]*$||' | sort -u
 }
 
-# integration_packages prints the directories of the integration tier, and race_packages those that it runs with the race detector.
+# integration_packages prints the directories of the integration tier. Of those, concurrent_packages prints the ones that need the race
+# detector, and race_packages the ones that get it in that tier.
 integration_packages() {
 	tags=e2e list ./... | tags=e2e except "${web_packages[@]}" "${system_packages[@]}" "${fault_packages[@]}"
 }
 
-race_packages() {
+concurrent_packages() {
 	integration_packages | tags=e2e except "${no_race_packages[@]}" | concurrent && echo ./test/sim/simnet
+}
+
+race_packages() {
+	concurrent_packages | tags=e2e except "${extended_race_packages[@]}" "${seeded_packages[@]}"
 }
 
 # tests_with PATTERN DIRECTORY... prints the directory and the name of each test whose source matches the pattern, or that uses a
 # function that does, directly or not. A match in a build constraint selects all tests of the file. Any other match, in a method
-# or a variable for example, selects the whole package.
+# or a variable for example, selects the whole package, unless functions_only is set.
 tests_with() {
-	PATTERN=$1 awk '
+	PATTERN=$1 awk -v functions_only="${functions_only:-}" '
 		function mark(dir, name,    list, n) {
 			if ((dir, name) in marked) return
 			marked[dir, name] = 1
@@ -144,16 +155,20 @@ tests_with() {
 		/^}|^func .*}$/ { name = "*" }
 		END {
 			for (m in matches) { split(m, key, SUBSEP); mark(key[1], key[2]) }
-			for (t in tests) { split(t, key, SUBSEP); if (tests[t] || t in marked || (key[1], "*") in marked) print key[1], key[2] }
+			for (t in tests) {
+				split(t, key, SUBSEP)
+				whole_package = !functions_only && (key[1], "*") in marked
+				if (tests[t] || t in marked || whole_package) print key[1], key[2]
+			}
 		}
 	' $(printf '%s/*_test.go\n' "${@:2}")
 }
 
-# selected_step NAME TESTS runs the tests that tests_with has printed.
+# selected_step NAME TESTS [FLAG...] runs the tests that tests_with has printed.
 selected_step() {
 	local dir name names
 	names=$(while read -r dir name; do ! affected "$dir" || echo "$name"; done <<<"$2" | sort -u | paste -sd'|' -)
-	test_step "$1" go_test -run "^($names)\$" $(cut -d' ' -f1 <<<"$2" | sort -u)
+	test_step "$1" go_test "${@:3}" -run "^($names)\$" $(cut -d' ' -f1 <<<"$2" | sort -u)
 }
 
 # The variant is the second binary of test/e2e/clustertest. Tests that waited for its build would time out.
@@ -213,15 +228,14 @@ services() {
 integration() {
 	local with_race without_race unfinished
 	with_race=$(race_packages) || exit
-	without_race="$(integration_packages | except $with_race) ${seeded_packages[*]}" || exit
+	without_race=$(integration_packages | except $with_race) || exit
 	# Of the packages whose short tests run elsewhere, only the tests that -short omits or shortens run again.
 	unfinished=$(
 		tests_with '^//go:build .*e2e|testing[.]Short[(]|require[.]Long[(]' $without_race &&
 			tests_with . $(list "${later_packages[@]}" | grep -xFf <(list $without_race))
 	) || exit
 	binaries_step peerbench scripts/go.sh build -C bench/peers -o ../../bin/peerbench . # a separate module, which ./... does not include
-	test_step race race_test $(except "${seeded_packages[@]}" <<<"$with_race")
-	test_step race-seeded race_test -short "${seeded_packages[@]}"
+	test_step race race_test $with_race
 	selected_step processes "$unfinished"
 	binaries_step chaos-processes make --no-print-directory --assume-old=build chaos-processes
 }
@@ -240,11 +254,41 @@ system() {
 }
 
 extended() {
-	local tests
-	export CHATNODE_EXTENDED=1
+	local tests with_race
 	local step_timeout=60m # three packages share the cores, and one alone takes 20 minutes
-	tests=$(tests_with 'require[.]Extended[(]' $(list ./...)) || exit
-	selected_step extended "$tests"
+	tests=$(tests_with 'require[.](Is)?Extended[(]' $(list ./...)) || exit
+	with_race=$(concurrent_packages | except $(race_packages) "${seeded_packages[@]}") || exit
+	test_step extended-race race_test $with_race
+	test_step extended-race-seeded race_test -short "${seeded_packages[@]}"
+	CHATNODE_EXTENDED=1 selected_step extended "$tests"
+	binaries_step chaos-extended make --no-print-directory --assume-old=build chaos-extended
+}
+
+# stress repeats the new and changed tests while every core has a busy loop, to find those that depend on timing.
+stress() {
+	local tests dir names functions_only=1 step_timeout=180m
+	export CHATNODE_EXTENDED=1
+	if [[ ${RUN:-} ]]; then
+		tests=$(tests_with "^func ($RUN)[(]" $(list ./...)) || exit
+	else
+		tests=$(scripts/changed-functions.sh ${BASE:+"$BASE"} | while read -r dir names; do tests_with "^func ($names)[[(]" "$dir"; done) || exit
+	fi
+	if [[ ! $tests ]]; then
+		echo "No test was selected. Name a commit to compare with in BASE, or tests in RUN."
+		exit 2
+	fi
+	need_binaries
+	[[ ${DRY_RUN:-} == 1 ]] || occupy_cores
+	for dir in $(cut -d' ' -f1 <<<"$tests" | sort -u); do
+		selected_step "stress$(tr / - <<<"${dir#.}")" "$(grep "^$dir " <<<"$tests")" -count="${COUNT:-30}"
+	done
+}
+
+# occupy_cores starts a busy loop for each core. The loops end with this script, even if it is killed.
+occupy_cores() {
+	for _ in $(seq "$(getconf _NPROCESSORS_ONLN)"); do
+		while kill -0 $$; do :; done >/dev/null 2>&1 &
+	done
 }
 
 finish() {
@@ -260,13 +304,13 @@ tier=${1:-}
 pending_build=''
 case $tier in
 lint | fast | services) ;;
-integration | web | system | extended)
-	list "${later_packages[@]}" "${no_race_packages[@]}" "${long_packages[@]}" >/dev/null || exit # go test checks the paths in the other lists
+integration | web | system | extended | stress)
+	list "${later_packages[@]}" "${no_race_packages[@]}" "${extended_race_packages[@]}" "${long_packages[@]}" >/dev/null || exit # go test checks the paths in the other lists
 	export CHATNODE_BIN=$PWD/bin/chatnode # one binary for all tests that start processes
 	pending_build=build-$tier
 	;;
 *)
-	echo "usage: scripts/test.sh lint|fast|services|integration|web|system|extended" >&2
+	echo "usage: scripts/test.sh lint|fast|services|integration|web|system|extended|stress" >&2
 	exit 2
 	;;
 esac

@@ -4,14 +4,18 @@ on:
   schedule:
     - cron: "23 2 * * *"
   workflow_dispatch:
+  workflow_call: # for the release workflow
 
 permissions:
   contents: read
 
 jobs:
+  ci:
+    uses: ./.github/workflows/ci.yml
+
   extended:
     runs-on: ubuntu-24.04
-    timeout-minutes: 150
+    timeout-minutes: 210
     container:
       image: golang:1.26-bookworm
       # The tests create network namespaces, cgroups, FUSE mounts and loop devices. New loop devices appear only in the host's /dev.
@@ -26,7 +30,7 @@ jobs:
         env: {DEBIAN_FRONTEND: noninteractive}
       - run: make check-extended
         env: {CHATNODE_REQUIRE_TOOLS: "1"}
-        timeout-minutes: 120
+        timeout-minutes: 180
       - if: failure()
         run: tar -czf test-results.tar.gz test-results # artifacts do not allow every file name
       - if: failure()

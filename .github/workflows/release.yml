@@ -19,6 +19,10 @@ env:
   TAG: ${{ inputs.tag || github.ref_name }}
 
 jobs:
+  test:
+    if: github.event_name == 'push' # a manual start only packages an old release, and would test the default branch
+    uses: ./.github/workflows/nightly.yml
+
   build:
     runs-on: ubuntu-24.04
     timeout-minutes: 45
@@ -42,7 +46,8 @@ jobs:
 
   # A separate job, so that the build never has a token that can write.
   draft:
-    needs: build
+    needs: [test, build]
+    if: ${{ !failure() && !cancelled() }} # also if the tests were skipped
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     permissions:

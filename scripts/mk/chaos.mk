@@ -6,9 +6,9 @@ CHAOS_LOAD    ?= 60s
 CHAOS_RESULTS ?= bench/results/chaos.jsonl
 SOAK_LOAD     ?= 30m
 
-.PHONY: chaos-short chaos-processes chaos-partitions chaos soak chaos-controls
+.PHONY: chaos-short chaos-processes chaos-partitions chaos-extended chaos soak chaos-controls
 
-chaos-short: chaos-processes chaos-partitions ## run the short chaos tests with fixed seeds, as CI does
+chaos-short: chaos-processes chaos-partitions chaos-extended ## run the short chaos tests with fixed seeds, as CI and check-extended do
 
 chaos-processes: build
 	bin/chatbench chaos --seed 101 --load 20s --clients 12 --rate 15 --faults kill,kill-leader,kill-all,restart-all,pause,pause-leader,late
@@ -16,9 +16,13 @@ chaos-processes: build
 chaos-partitions: build
 	@if [ "$$(id -u)" = 0 ]; then \
 	  bin/chatbench chaos --seed 102 --load 20s --clients 12 --rate 15 --faults isolate,isolate-leader,one-way,kill; \
+	else echo "SKIPPED: network partitions need root"; fi
+
+chaos-extended: build
+	@if [ "$$(id -u)" = 0 ]; then \
 	  bin/chatbench chaos --seed 103 --load 20s --clients 12 --rate 10 --faults front,kill-leader; \
 	  bin/chatbench chaos --seed 109 --load 20s --clients 12 --rate 10 --faults clock --calm 300ms; \
-	else echo "SKIPPED: network partitions and clock faults need root"; fi
+	else echo "SKIPPED: faults of front-ends and clocks need root"; fi
 
 chaos: build ## inject every fault, alone and in pairs, with CHAOS_RUNS seeds each (needs root)
 	mkdir -p $(dir $(CHAOS_RESULTS))

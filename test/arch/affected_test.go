@@ -11,7 +11,7 @@ import (
 
 // TestAffectedChecks verifies what `make check-changed` selects for each kind of file.
 func TestAffectedChecks(t *testing.T) {
-	require.Long(t)
+	require.Extended(t)
 	for _, tt := range []struct{ file, selected, omitted string }{
 		{"merkle/new_test.go", "go ./merkle ./test/arch", "./fsm/conv binaries javascript"},
 		{"merkle/new.go", "go ./merkle ./node ./test/e2e/crash ./test/platforms binaries", "./internal/lru javascript"},

@@ -18,6 +18,8 @@ import (
 
 	"go.uber.org/goleak"
 	"golang.org/x/tools/go/packages"
+
+	"github.com/chatnode/chatnode/internal/testkit/require"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -29,6 +31,9 @@ var columns = []string{"./client", "./cmd/chatnode", "./cmd/chatbench"}
 
 // quick are the platforms that are checked without CHATNODE_SLOW. Code that is wrong for another one is mostly wrong for one of these.
 var quick = []string{"linux/arm", "darwin/arm64", "windows/amd64"}
+
+// inCI is the one of them that does not wait for make check-extended. It lacks the most system calls.
+const inCI = "windows/amd64"
 
 var (
 	tableRow = regexp.MustCompile("(?m)^\\| `([a-z0-9]+)` \\| (`[a-z0-9`, ]+`) \\| (.*) \\|$")
@@ -62,7 +67,12 @@ func TestPlatforms(t *testing.T) {
 		}
 		for _, arch := range name.FindAllStringSubmatch(row[2], -1) {
 			if platform := row[1] + "/" + arch[1]; os.Getenv("CHATNODE_SLOW") != "" || slices.Contains(quick, platform) {
-				t.Run(platform, func(t *testing.T) { check(t, row[1], arch[1], cells) })
+				t.Run(platform, func(t *testing.T) {
+					if platform != inCI {
+						require.Extended(t)
+					}
+					check(t, row[1], arch[1], cells)
+				})
 			}
 		}
 	}
