@@ -128,7 +128,7 @@ func (t *TableSnapshot) capture() (err error) {
 }
 
 // shares reports whether the file of a table may contain rows that are not the group's. Only early releases wrote such files.
-func (g *GroupState) shares(t pebble.SSTableInfo) bool { //nolint:gocritic // the signature is that of slices.ContainsFunc
+func (g *GroupState) shares(t pebble.SSTableInfo) bool {
 	return t.Virtual || !bytes.HasPrefix(t.Smallest.UserKey, groupKey(g.id)) || !bytes.HasPrefix(t.Largest.UserKey, groupKey(g.id))
 }
 
