@@ -16,6 +16,7 @@ import (
 func TestOldClientsWithButtonsAndPolls(t *testing.T) {
 	t.Parallel()
 	extendedReleases(t, func(t *testing.T, old release) {
+		t.Helper()
 		see, verify := program(t, old, "see"), program(t, old, "verify")
 		source, n := single(t, "segment", now)
 		n.Start(t)

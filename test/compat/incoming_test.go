@@ -22,6 +22,7 @@ import (
 func TestReleasedWebhookSurvivesRoutineEvents(t *testing.T) {
 	t.Parallel()
 	extendedReleases(t, func(t *testing.T, old release) {
+		t.Helper()
 		if old.level < fsm.Level5 {
 			return
 		}

@@ -24,6 +24,7 @@ import (
 func TestOldClientsWithSeveralReactions(t *testing.T) {
 	t.Parallel()
 	extendedReleases(t, func(t *testing.T, old release) {
+		t.Helper()
 		if old.level < fsm.Level4 {
 			return // its SDKs have no timeline
 		}
