@@ -104,7 +104,7 @@ func setAside(dir *store.Dir, log *slog.Logger) error {
 	return moveAll(on, dir.Path(), aside, store.IdentityFile)
 }
 
-// takeBack leads through [dirMoving] to [dirMember].
+// takeBack leads through [dirMoving] to [dirMember]. It deletes what remains in [AbandonedDir], such as a recovery's links to attachments.
 func takeBack(dir *store.Dir, log *slog.Logger) error {
 	on, aside := dir.Disk(), dir.Join(AbandonedDir)
 	log.Warn("returning to the data that was set aside, because cluster.abandon no longer names its cluster", "dir", aside)

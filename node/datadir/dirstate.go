@@ -30,11 +30,11 @@ const (
 	dirAbandoned
 
 	// dirRestoring is like dirAbandoned, but has saved the plan of a restore or recovery; see [Restoring]. Its stores may hold replicas of
-	// the new cluster, so the old data cannot simply move back.
+	// the new cluster, so the old data cannot simply move back. An operator may have deleted a part of that data.
 	dirRestoring
 
 	// dirReplaced belongs to a restored or recovered cluster, and still has the old cluster's data in AbandonedDir. This is the only state
-	// in which that data is ever deleted.
+	// in which that data is deleted instead of being moved back.
 	dirReplaced
 
 	// dirTwoClusters is like dirReplaced, but its new cluster was created empty. AbandonedDir may have the only copy of the old data.
@@ -44,7 +44,7 @@ const (
 	// example, an operator has begun to delete it.
 	dirWithRemnant
 
-	// dirOnlyRemnant has no identity, and an AbandonedDir without a readable one.
+	// dirOnlyRemnant has no identity, no saved plan, and an AbandonedDir without a readable identity.
 	dirOnlyRemnant
 )
 
@@ -64,10 +64,10 @@ func statusOf(dir *store.Dir) dirStatus {
 		switch {
 		case !HasAbandoned(dir):
 			return in(dirNoCluster)
-		case !hasAbandonedIdentity:
-			return in(dirOnlyRemnant)
 		case exists(dir.Disk(), dir.Join(restoringFile)):
 			return in(dirRestoring)
+		case !hasAbandonedIdentity:
+			return in(dirOnlyRemnant)
 		default:
 			return in(dirAbandoned)
 		}

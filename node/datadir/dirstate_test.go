@@ -103,6 +103,7 @@ func TestDirStates(t *testing.T) {
 			next: map[string]dirStatus{"": member, mistyped: member, restored: member, empty: member},
 		},
 		{name: "restoring", history: setAside(writes(restoringFile)), want: dirStatus{dirRestoring, "", old}},
+		{name: "partly deleted while restoring", history: setAside(writes(restoringFile), deletes(oldIdentity)), want: dirStatus{state: dirRestoring}},
 		{
 			name: "restored", history: setAside(joins(restored)), want: dirStatus{dirReplaced, restored, old},
 			next: map[string]dirStatus{"": renewed, mistyped: renewed, empty: renewed}, refuses: restored,
