@@ -74,7 +74,7 @@ linters:
       - {path: '^shard/raftgroup/', text: 'SA1019.*hashicorp/raft', linters: [staticcheck]}
       - {path: '_test\.go$', linters: [funlen, errcheck, forbidigo, unparam, bodyclose]}
       - {path: '^test/', linters: [errcheck, forbidigo, unparam]}
-      - {path: '^test/compat/', source: 'eachRelease\(t, func', linters: [thelper]} # subtests, not helpers
+      - {path: '^test/compat/', source: '(eachRelease|extendedReleases)\(t, func', linters: [thelper]} # subtests, not helpers
       - {path: '^shard/router/', source: 'virtually\(t, func', linters: [thelper]} # likewise
       - {path: '^test/simulated/', source: 'func\((t|_) \*testing.T, c \*cluster\)', linters: [thelper]} # likewise
       - {path: '^service/backup/', source: 'each(Key|Layout)\(t, func', linters: [thelper]} # likewise

@@ -36,27 +36,11 @@ build() {
 # The lines of this commit predate the rules of gocritic.
 old_code=23ef50b7
 
-# run ARGUMENT... lints, and omits what gocritic finds in a line that old_code has too. That line may have been in another file, because
-# code that was only moved is not new. The linter prints each finding, its source line, and a line that marks the column.
+# run ARGUMENT... lints, and omits what gocritic finds in code that old_code has too.
 run() {
-	"$lint" run --enable gocritic --issues-exit-code 0 --show-stats=false --color never \
+	"$lint" run --enable gocritic --issues-exit-code 0 --show-stats=false --color never --output.text.print-issued-lines=false \
 		--uniq-by-line=false --max-same-issues 0 --max-issues-per-linter 0 "$@" |
-		awk '
-			function trimmed(line) { gsub(/^[ \t]+|[ \t]+$/, "", line); return line }
-			FILENAME != "-" { old[trimmed($0)]; next }
-			/^[^ \t]+:[0-9]+(:[0-9]+)?: / {
-				omit = 0
-				if (/\(gocritic\)$/) {
-					finding = $0
-					getline
-					omit = trimmed($0) in old || seen[finding]++
-					if (!omit) print finding
-				}
-				if (!omit) failed = 1
-			}
-			!omit { print }
-			END { exit failed }
-		' <(git grep -h '' "$old_code" -- '*.go') -
+		awk -f scripts/lintrules/new-code.awk <(git grep -h '' "$old_code" -- '*.go') -
 }
 
 build

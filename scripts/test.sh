@@ -254,13 +254,15 @@ system() {
 }
 
 extended() {
-	local tests with_race
+	local tests web_tests with_race extended_tests='require[.](Is)?Extended[(]'
 	local step_timeout=60m # three packages share the cores, and one alone takes 20 minutes
-	tests=$(tests_with 'require[.](Is)?Extended[(]' $(list ./...)) || exit
+	tests=$(tests_with "$extended_tests" $(list ./... | except "${web_packages[@]}")) || exit
+	web_tests=$(tests_with "$extended_tests" "${web_packages[@]}") || exit
 	with_race=$(concurrent_packages | except $(race_packages) "${seeded_packages[@]}") || exit
 	test_step extended-race race_test $with_race
 	test_step extended-race-seeded race_test -short "${seeded_packages[@]}"
 	CHATNODE_EXTENDED=1 selected_step extended "$tests"
+	CHATNODE_EXTENDED=1 selected_step extended-web "$web_tests" -p 1 -parallel 3
 	binaries_step chaos-extended make --no-print-directory --assume-old=build chaos-extended
 }
 

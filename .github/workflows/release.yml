@@ -47,7 +47,7 @@ jobs:
   # A separate job, so that the build never has a token that can write.
   draft:
     needs: [test, build]
-    if: ${{ !failure() && !cancelled() }} # also if the tests were skipped
+    if: ${{ !cancelled() && needs.build.result == 'success' && contains(fromJSON('["success", "skipped"]'), needs.test.result) }}
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     permissions:

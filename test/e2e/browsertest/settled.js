@@ -90,7 +90,11 @@ globalThis.settled ??= (() => {
   return async function settled() {
     const waiting = new AbortController();
     const interrupted = new Promise((done) => {
-      const timer = startTimer(() => done(pending.clear()), stalledAfterMs);
+      const timer = startTimer(() => {
+        console.info(`the test stops waiting for ${pending.size} pending operations`); // a failed test keeps the console
+        pending.clear();
+        done();
+      }, stalledAfterMs);
       waiting.signal.onabort = () => clearTimeout(timer);
       window.addEventListener("beforeunload", done, { signal: waiting.signal });
     });

@@ -252,7 +252,12 @@ globalThis.person = (() => {
     },
     async newest() {
       const log = await until(() => document.querySelector(".log"));
-      await self.key(".talk .log", "End");
+      // On an overloaded machine, the driver may have stopped waiting for the module that handles the key.
+      let handled = false;
+      const notice = (event) => (handled = event.defaultPrevented);
+      addEventListener("keydown", notice);
+      while (!handled) await self.key(".talk .log", "End");
+      removeEventListener("keydown", notice);
       return until(() => log.scrollHeight - log.scrollTop - log.clientHeight < 48);
     },
     // How many messages are in the page once so many new ones came below the reader.
