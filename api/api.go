@@ -44,13 +44,13 @@ type Deps struct {
 	Marks     *writes.Marks // of the whole node
 	Follow    convlist.Follow
 	Presence  *presence.Tracker
-	Typing    func(chat.ConvID, chat.UserID) // see [session.Deps]
+	Typing    func(chat.ConvID, chat.UserID) // tells the members of a conversation that a user is typing
 	Sharing   *queries.Sharing
 	Shedder   *queries.Shedder // shared with the WebSocket API; nil rejects no read
 	Sender    *writes.Sender   // shared with the WebSocket API
 	Incoming  *incoming.Service
 	Tracer    *trace.Tracer                           // nil if tracing is disabled
-	Tails     func(id chat.ConvID, moved func()) Tail // for long polls; see [session.Tails]
+	Tails     func(id chat.ConvID, moved func()) Tail // follows a conversation for a long poll, and calls `moved` when it grows
 	Listen    Listen                                  // for event streams
 	Changes   *changestream.Stream
 	Verifier  *auth.Verifier

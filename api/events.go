@@ -23,7 +23,7 @@ const (
 	eventsRestart = 2 * time.Second  // the default reconnection delay for clients
 )
 
-// Subscription delivers the entries of one conversation as frames of the WebSocket API. A [session.Session] implements it.
+// Subscription delivers the entries of one conversation as frames of the WebSocket API. Package session implements it.
 type Subscription interface {
 	// NextText returns the next frame. If there is none, it returns "", and reports whether the subscription has ended.
 	NextText() (text string, ended bool)

@@ -81,7 +81,7 @@ func (s *Server) entries(c *call) error {
 	return c.waiting("long polls", func() error { return s.poll(c, queries.HistoryQuery(req, c.reader()), wait) })
 }
 
-// Tail tells a long poll how far a conversation has grown. It is the part of a [session.Tail] that needs no entries.
+// Tail tells a long poll how far a conversation has grown. Unlike a connection's tail, it offers no entries.
 type Tail interface {
 	SetHead(head chat.Seq)
 	HeadFor(after, since chat.Seq, user chat.UserID) chat.Seq

@@ -211,7 +211,7 @@ func Destination(req *wire.SendRequest, from chat.UserID) chat.ConvID {
 	return req.Conv
 }
 
-// Slow reports whether [Sender.Prepare] will run a slow step for m.
+// Slow reports whether [Sender.Prepare] will run a slow step for m. Like Prepare, it first records in m whether the before-send webhook applies.
 func (s *Sender) Slow(m *Outgoing) bool {
 	m.checked = s.checks(m)
 	return slices.ContainsFunc(steps[:], func(st step) bool { return st.slow && st.applies(m) })
