@@ -45,10 +45,11 @@ extended_race_packages=(
 	./auth ./cmd/... ./export ./internal/{clustertime,s3,testkit/...} ./node/{datadir,rebuild} ./service/{account/...,backup}
 	./shard/store/{boltlog,pebblelog,rowbuf,seglog}
 )
-# The same holds for these, but their randomized tests are so slow that the race detector gets only few seeds (-short).
+# These packages have slow randomized tests. CI runs their short tests, which use few seeds. The extended tier repeats those with the race
+# detector, and runs all tests without it.
 seeded_packages=(./shard/{store,mover,placement} ./service/{search,feedcache})
-# These packages run many tests one at a time, so they start first. Otherwise, their step would end with only one busy core.
-long_packages=(./test/simulated)
+# These packages take the longest, so they start first. Otherwise, their step would end with only one busy core.
+long_packages=(./node ./shard/raftgroup ./test/{access,e2e/node,e2e/push,simulated})
 
 # missing reports a tool that is not installed. That is a failure only with CHATNODE_REQUIRE_TOOLS=1.
 missing() {
@@ -228,7 +229,7 @@ services() {
 integration() {
 	local with_race without_race unfinished
 	with_race=$(race_packages) || exit
-	without_race=$(integration_packages | except $with_race) || exit
+	without_race=$(integration_packages | except $with_race "${seeded_packages[@]}") || exit
 	# Of the packages whose short tests run elsewhere, only the tests that -short omits or shortens run again.
 	unfinished=$(
 		tests_with '^//go:build .*e2e|testing[.]Short[(]|require[.]Long[(]' $without_race &&
@@ -241,7 +242,7 @@ integration() {
 }
 
 web() {
-	test_step chromium browser_test -p 2 -parallel 3 -skip "$system_browser_tests|$python_types_test" "${web_packages[@]}"
+	test_step chromium browser_test -p 2 -parallel 4 -skip "$system_browser_tests|$python_types_test" "${web_packages[@]}"
 }
 
 system() {
@@ -261,8 +262,9 @@ extended() {
 	with_race=$(concurrent_packages | except $(race_packages) "${seeded_packages[@]}") || exit
 	test_step extended-race race_test $with_race
 	test_step extended-race-seeded race_test -short "${seeded_packages[@]}"
+	test_step extended-seeded go_test "${seeded_packages[@]}"
 	CHATNODE_EXTENDED=1 selected_step extended "$tests"
-	CHATNODE_EXTENDED=1 selected_step extended-web "$web_tests" -p 1 -parallel 3
+	CHATNODE_EXTENDED=1 selected_step extended-web "$web_tests" -p 1
 	binaries_step chaos-extended make --no-print-directory --assume-old=build chaos-extended
 }
 

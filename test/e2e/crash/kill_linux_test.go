@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/bench/chaos"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
@@ -30,6 +31,9 @@ func TestKill(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
+			if tt.faults[0] != "kill-two" { // CI injects the others in make chaos-processes
+				require.Extended(t)
+			}
 			t.Parallel()
 			cfg := chaos.DefaultConfig()
 			cfg.Binary, cfg.Dir = clustertest.Binary(t), filepath.Join(t.TempDir(), "run")

@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/chatnode/chatnode/internal/testkit/require"
 )
 
 const index = `# Index
@@ -46,6 +48,7 @@ func buildWith(t *testing.T, page string) (dir, output string, err error) {
 }
 
 func TestBrokenLinksFailTheBuild(t *testing.T) {
+	require.Extended(t)
 	dir, output, err := buildWith(t, "# New\n\n[a](missing.md) [b](README.md#missing) [c](../data/secret) ![d](http://127.0.0.1/d.png)\n")
 	if _, statErr := os.Stat(filepath.Join(dir, "dist")); err == nil || statErr == nil {
 		t.Errorf("the build returned %v, want a failure and no site", err)
@@ -64,6 +67,7 @@ func TestBrokenLinksFailTheBuild(t *testing.T) {
 
 // A page has a diagram with a syntax error, one without a text alternative, and one that would load an image from another host.
 func TestFaultyDiagramsFailTheBuild(t *testing.T) {
+	require.Extended(t)
 	const described = "accTitle: Title\naccDescr: Description\n"
 	page := "# New\n"
 	for _, body := range []string{described + "a --> --> b", "a --> b", described + `a@{ img: "http://127.0.0.1/a.png" }`} {

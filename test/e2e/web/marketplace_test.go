@@ -109,6 +109,7 @@ func startMarketplace(t *testing.T, dir string, env ...string) (kill func()) {
 
 // TestMarketplaceExample runs the example with the SDK from npm pack, kills it, and continues with the SDK from a git URL.
 func TestMarketplaceExample(t *testing.T) {
+	require.Extended(t)
 	t.Parallel()
 	for _, tool := range []string{"node", "npm", "git"} {
 		require.Program(t, tool)

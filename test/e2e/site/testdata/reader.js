@@ -30,9 +30,13 @@ const reader = {
 
   /** Returns the entrances in the header, and the groups of the page's menu. URLs are absolute. */
   navigation: () => ({
-    parts: [...document.querySelectorAll(".parts a")].map((link) => ({ name: link.textContent, url: link.href, current: link.hasAttribute("aria-current") })),
+    parts: [...document.querySelectorAll(".parts a")].map((link) => ({
+      name: driver.visibleText(link),
+      url: link.href,
+      current: link.hasAttribute("aria-current"),
+    })),
     groups: [...document.querySelectorAll("#menu details")].map((group) => ({
-      name: group.querySelector("summary").textContent,
+      name: driver.visibleText(group.querySelector("summary")),
       open: group.open,
       urls: [...group.querySelectorAll("a")].map((link) => link.href),
     })),
