@@ -238,7 +238,6 @@ integration() {
 	binaries_step peerbench scripts/go.sh build -C bench/peers -o ../../bin/peerbench . # a separate module, which ./... does not include
 	test_step race race_test $with_race
 	selected_step processes "$unfinished"
-	binaries_step chaos-processes make --no-print-directory --assume-old=build chaos-processes
 }
 
 web() {

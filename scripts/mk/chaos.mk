@@ -6,12 +6,9 @@ CHAOS_LOAD    ?= 60s
 CHAOS_RESULTS ?= bench/results/chaos.jsonl
 SOAK_LOAD     ?= 30m
 
-.PHONY: chaos-short chaos-processes chaos-partitions chaos-extended chaos soak chaos-controls
+.PHONY: chaos-short chaos-partitions chaos-extended chaos soak chaos-controls
 
-chaos-short: chaos-processes chaos-partitions chaos-extended ## run the short chaos tests with fixed seeds, as CI and check-extended do
-
-chaos-processes: build
-	bin/chatbench chaos --seed 101 --load 20s --clients 12 --rate 15 --faults kill,kill-leader,kill-all,restart-all,pause,pause-leader,late
+chaos-short: chaos-partitions chaos-extended ## run the short chaos tests with fixed seeds, as CI and check-extended do
 
 chaos-partitions: build
 	@if [ "$$(id -u)" = 0 ]; then \
@@ -19,6 +16,7 @@ chaos-partitions: build
 	else echo "SKIPPED: network partitions need root"; fi
 
 chaos-extended: build
+	bin/chatbench chaos --seed 101 --load 20s --clients 12 --rate 15 --faults kill,kill-leader,kill-all,restart-all,pause,pause-leader,late
 	@if [ "$$(id -u)" = 0 ]; then \
 	  bin/chatbench chaos --seed 103 --load 20s --clients 12 --rate 10 --faults front,kill-leader; \
 	  bin/chatbench chaos --seed 109 --load 20s --clients 12 --rate 10 --faults clock --calm 300ms; \

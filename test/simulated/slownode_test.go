@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/shard/store"
 	"github.com/chatnode/chatnode/test/sim"
 	"github.com/chatnode/chatnode/test/sim/simnet"
@@ -95,6 +96,7 @@ func simulateHistory(t *testing.T, name string, test func(c *chatting, read func
 }
 
 func TestSlowReadsAndTransfersLoseTheirLeaders(t *testing.T) {
+	require.Extended(t)
 	const disk, network = "node n1 has a slow disk", "check its network"
 	for name, fault := range map[string]struct {
 		begin  func(*sim.Machine) (heal func())

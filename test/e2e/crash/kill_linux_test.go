@@ -23,15 +23,16 @@ func TestKill(t *testing.T) {
 		name   string
 		seed   uint64
 		faults []string
+		inCI   bool
 	}{
-		{"any node", 1, []string{"kill"}},
-		{"the leader", 2, []string{"kill-leader"}},
-		{"a majority", 3, []string{"kill-two"}},
-		{"all at once", 4, []string{"kill-all"}},
+		{"any node", 1, []string{"kill"}, false},
+		{"the leader", 2, []string{"kill-leader"}, true},
+		{"a majority", 3, []string{"kill-two"}, false},
+		{"all at once", 4, []string{"kill-all"}, true},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			if tt.faults[0] != "kill-two" { // CI injects the others in make chaos-processes
+			if !tt.inCI {
 				require.Extended(t)
 			}
 			t.Parallel()

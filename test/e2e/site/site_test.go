@@ -133,6 +133,7 @@ func TestSearchRanksTheRightPageFirst(t *testing.T) {
 
 // TestLayout opens each kind of page on a phone and on a desktop.
 func TestLayout(t *testing.T) {
+	require.Extended(t)
 	b := open(t)
 	for device, width := range map[string]int64{"phone": 360, "desktop": 1360} {
 		show := func(name string) {

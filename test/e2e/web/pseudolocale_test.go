@@ -14,6 +14,7 @@ import (
 
 	"golang.org/x/text/language"
 
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/web/locales"
 )
 
@@ -130,6 +131,7 @@ func TestShippedLanguagesFit(t *testing.T) {
 
 // TestPseudoLocaleFindsDefects adds defective labels to a page, to prove that the audit reports them.
 func TestPseudoLocaleFindsDefects(t *testing.T) {
+	require.Extended(t)
 	t.Parallel()
 	pseudo := newPseudoLocale(shippedCatalogs(t)[locales.Source], language.Russian, accentedLetters)
 	w := startWalk(t, pseudo.catalog, pseudo, smallPhone(), 1)

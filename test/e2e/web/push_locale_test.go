@@ -12,6 +12,7 @@ import (
 	"github.com/chromedp/cdproto/page"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/service/push/pushtest"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
@@ -51,6 +52,7 @@ func (s *subscriber) hasLocale(device, want string) {
 
 // TestNotificationsFollowTheLanguage checks the text that the server, the service worker and a background tab write.
 func TestNotificationsFollowTheLanguage(t *testing.T) {
+	require.Extended(t)
 	t.Parallel()
 	ann := newSubscriber(t)
 	call[bool](ann.person, "press", "label.rowb", "Push notifications")
@@ -90,6 +92,7 @@ func TestNotificationsFollowTheLanguage(t *testing.T) {
 
 // TestOfflineInTheUsersLanguage also checks that a device downloads no catalog of another language.
 func TestOfflineInTheUsersLanguage(t *testing.T) {
+	require.Extended(t)
 	t.Parallel()
 	c := clustertest.Start(t, clustertest.Config{Groups: 1, Args: []string{"--auth-registration", "open"}})
 	g := newGateway(t, c)

@@ -62,6 +62,7 @@ func startShop(t *testing.T, dir, commands string, env []string) (kill func()) {
 
 // TestSupportExample follows the example's README, and kills the leader and the assistant in the middle of an answer.
 func TestSupportExample(t *testing.T) {
+	require.Extended(t)
 	t.Parallel()
 	for _, tool := range []string{"bash", "npm", "python3"} {
 		require.Program(t, tool)
