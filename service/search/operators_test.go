@@ -9,7 +9,6 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/internal/searchquery"
-	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/service/search"
 )
 
@@ -23,7 +22,6 @@ func withOperators(t *testing.T, user chat.UserID, text string) search.Query {
 }
 
 func TestOperators(t *testing.T) {
-	require.Long(t)
 	r := newReplica(t)
 	do := func(c fsm.Command) { r.write(1, func(int) fsm.Command { return c }) }
 	setBob := func(role chat.Role) {
