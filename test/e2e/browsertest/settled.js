@@ -96,7 +96,8 @@ globalThis.settled ??= (() => {
         done();
       }, stalledAfterMs);
       waiting.signal.onabort = () => clearTimeout(timer);
-      window.addEventListener("beforeunload", done, { signal: waiting.signal });
+      // Listening for beforeunload would work in more browsers, but slows all tests down.
+      window.navigation?.addEventListener("navigate", ({ destination }) => destination.sameDocument || done(), { signal: waiting.signal });
     });
     const idle = async () => {
       await rendered();

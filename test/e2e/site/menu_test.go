@@ -27,6 +27,7 @@ type navigation struct {
 
 func navigationOf(t *testing.T, b browser, path string) navigation {
 	t.Helper()
+	b.resize(t, 1280, "light") // a narrow window hides the menu
 	b.visit(t, path)
 	return evaluate[navigation](t, b, "reader.navigation()")
 }
