@@ -39,11 +39,11 @@ later_packages=(
 # The race detector runs on the concurrent packages except these, which inspect the source tree,
 # start no goroutines (test/arch enforces that for the state machines), or test separate processes.
 no_race_packages=(./test/... ./bench/... ./fsm/... ./sealed ./web/bundle ./internal/testkit/check)
-# These packages spend their time computing, which the race detector makes several times slower. The integration tier runs them without it,
-# and the extended tier with it. The tests of ./node still run their server code with the race detector.
-extended_race_packages=(
-	./auth ./cmd/... ./export ./internal/{clustertime,s3,testkit/...} ./node/{datadir,rebuild} ./service/{account/...,backup}
-	./shard/store/{boltlog,pebblelog,rowbuf,seglog}
+# The integration tier runs the race detector only on the concurrent core, and the extended tier on the other concurrent packages. The tests
+# of ./node run whole nodes, so they also find many races in those.
+core_packages=(
+	./{api,client/...,node,ws} ./internal/{connlimit,cpubudget,lru,network,ratelimit,readcache,rtt,stall,uring,wake} ./node/{health,membership,peer}
+	./service/{convlist,fanout,overload,presence,queries,session,writes} ./shard/{leaderjob,raftgroup/...,router}
 )
 # These packages have slow randomized tests. CI runs their short tests, which use few seeds. The extended tier repeats those with the race
 # detector, and runs all tests without it.
@@ -133,7 +133,7 @@ concurrent_packages() {
 }
 
 race_packages() {
-	concurrent_packages | tags=e2e except "${extended_race_packages[@]}" "${seeded_packages[@]}"
+	tags=e2e list "${core_packages[@]}"
 }
 
 # tests_with PATTERN DIRECTORY... prints the directory and the name of each test whose source matches the pattern, or that uses a
@@ -237,7 +237,7 @@ integration() {
 	) || exit
 	binaries_step peerbench scripts/go.sh build -C bench/peers -o ../../bin/peerbench . # a separate module, which ./... does not include
 	test_step race race_test $with_race
-	selected_step processes "$unfinished"
+	selected_step processes "$unfinished" -p 4 # many of these tests mostly wait
 }
 
 web() {
@@ -308,7 +308,7 @@ pending_build=''
 case $tier in
 lint | fast | services) ;;
 integration | web | system | extended | stress)
-	list "${later_packages[@]}" "${no_race_packages[@]}" "${extended_race_packages[@]}" "${long_packages[@]}" >/dev/null || exit # go test checks the paths in the other lists
+	list "${later_packages[@]}" "${no_race_packages[@]}" "${core_packages[@]}" "${long_packages[@]}" >/dev/null || exit # go test checks the paths in the other lists
 	export CHATNODE_BIN=$PWD/bin/chatnode # one binary for all tests that start processes
 	pending_build=build-$tier
 	;;

@@ -43,7 +43,7 @@ func exports(t *testing.T) importer.Lookup {
 // TestDurationsInLogsHaveAUnit: as text a duration reads 1.5s and as JSON 1500000000. So a
 // log has a number and the unit in its name, as took_ms.
 func TestDurationsInLogsHaveAUnit(t *testing.T) {
-	require.Long(t)
+	require.Extended(t)
 	imports := importer.ForCompiler(sources(t)[0].fset, "gc", exports(t))
 	byPackage := make(map[string][]source)
 	for _, s := range sources(t) {

@@ -14,6 +14,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/node"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/test/sim"
@@ -246,6 +247,7 @@ func TestSlowDiskLosesItsLeaders(t *testing.T) {
 }
 
 func TestCureCausesNoOutage(t *testing.T) {
+	require.Extended(t)
 	for _, delay := range []time.Duration{300 * time.Millisecond, 3 * time.Second} {
 		simulateChat(t, fmt.Sprint("all disks need ", delay), sim.Config{}, func(_ *testing.T, c *chatting) {
 			defer c.limitChurn(0, 0)()

@@ -112,6 +112,7 @@ func TestPseudoLocale(t *testing.T) {
 }
 
 func TestPseudoLocaleRightToLeft(t *testing.T) {
+	require.Extended(t)
 	t.Parallel()
 	pseudo := newPseudoLocale(shippedCatalogs(t)[locales.Source], language.Hebrew, hebrewLetters)
 	startWalk(t, pseudo.catalog, pseudo, smallPhone(), 1).run(t, mainTours)

@@ -56,7 +56,10 @@ func TestReact(t *testing.T) {
 			noFaults(ann)
 		})
 	}
-	t.Run("leader crash", func(t *testing.T) { reactLeaderCrash(t, startReactSite(t, project, 3, 3*time.Second)) })
+	t.Run("leader crash", func(t *testing.T) {
+		require.Extended(t) // CI tests the failover of the SDK, on which the components rely
+		reactLeaderCrash(t, startReactSite(t, project, 3, 3*time.Second))
+	})
 }
 
 func TestReactLongHistory(t *testing.T) {

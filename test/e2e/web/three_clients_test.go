@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 )
 
 // trio is a conversation in which each user has another client.
@@ -20,6 +21,7 @@ type trio struct {
 
 // TestThreeClients has the web client and the programs of the React and React Native guides in one conversation.
 func TestThreeClients(t *testing.T) {
+	require.Extended(t)
 	t.Parallel()
 	project := nativeProject(t)
 	s := trio{reactSite: startReactSite(t, project, 3, time.Hour, "--auth-registration", "open")}
