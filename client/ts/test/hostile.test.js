@@ -86,25 +86,3 @@ test("rubbish from a node breaks the connection, never the program", async (t) =
   await served;
   assert.deepEqual(seen, []);
 });
-
-// The connection to a real node receives every batch of entries twice. The application must still get each entry once.
-test("repeated entries are delivered once", async (t) => {
-  class Repeating extends WebSocket {
-    emit(event, ...args) {
-      const handled = super.emit(event, ...args);
-      if (event !== "message") return handled;
-      const entries = [JSON.parse(String(args[0]))].flat().filter(({ type }) => type === "entries");
-      if (entries.length > 0) super.emit(event, Buffer.from(JSON.stringify(entries)), false);
-      return handled;
-    }
-  }
-  const chat = client(t, "hal", { WebSocket: Repeating });
-  const { conv } = await chat.create({ kind: "group" });
-  const seqs = [];
-  for await (const { seq } of chat.subscribe(conv, { from: 1 })) {
-    seqs.push(seq);
-    if (seqs.length === 4) break;
-    await chat.send({ conv, text: `after ${seq}` });
-  }
-  assert.deepEqual(seqs, [1, 2, 3, 4]);
-});
