@@ -57,9 +57,9 @@ func sizesOf(list []object) map[string]int64 {
 func hasParts(sizes map[string]int64, dir string, parts []Part) error {
 	for _, p := range parts {
 		if size, ok := sizes[dir+p.Name]; !ok {
-			return corruptf("%s is missing", dir+p.Name)
+			return damagef(dir+p.Name, "is missing")
 		} else if size != p.Bytes {
-			return corruptf("%s has %d bytes, but the manifest records %d bytes", dir+p.Name, size, p.Bytes)
+			return damagef(dir+p.Name, "has %d bytes, but the manifest records %d bytes", size, p.Bytes)
 		}
 	}
 	return nil

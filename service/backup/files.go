@@ -368,7 +368,7 @@ func (r *fileReader) fail() error {
 	if r.failed != nil {
 		return r.failed
 	}
-	why := corruptf("%s is corrupt", r.name)
+	why := damagef(r.name, "is corrupt")
 	return chat.Plain(opRead, chat.Corrupt, why.Error(), why)
 }
 

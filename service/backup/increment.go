@@ -112,7 +112,7 @@ func encodeIncrement(h *header, packed [][]byte) (name string, content []byte, e
 
 // decodeHeader decodes the header of an incremental backup and verifies it against the object name.
 func decodeHeader(text []byte, inc Increment) (*header, error) {
-	h, damaged := &header{}, corruptf("%s is corrupt", inc.name)
+	h, damaged := &header{}, damagef(inc.name, "is corrupt")
 	if !decodeChecked(text, h) {
 		return nil, damaged
 	}
@@ -148,7 +148,7 @@ func (s *section) valid(g shard.GroupID) bool {
 
 func (p *Repository) readHeader(ctx context.Context, l repoConfig, inc Increment) (*header, error) {
 	if inc.Truncated || inc.size < lengthBytes {
-		return nil, corruptf("%s has %d bytes, but its name records %d bytes", inc.name, inc.size, inc.Bytes)
+		return nil, damagef(inc.name, "has %d bytes, but its name records %d bytes", inc.size, inc.Bytes)
 	}
 	b, err := p.get(ctx, inc.name, 0, min(inc.size, headerGuess))
 	if err != nil {
@@ -156,7 +156,7 @@ func (p *Repository) readHeader(ctx context.Context, l repoConfig, inc Increment
 	}
 	end := lengthBytes + int64(binary.BigEndian.Uint32(b))
 	if end > min(inc.size, manifestBytesMax) {
-		return nil, corruptf("%s is corrupt", inc.name)
+		return nil, damagef(inc.name, "is corrupt")
 	}
 	if end > int64(len(b)) {
 		if b, err = p.get(ctx, inc.name, 0, end); err != nil {
@@ -165,7 +165,7 @@ func (p *Repository) readHeader(ctx context.Context, l repoConfig, inc Increment
 	}
 	h, err := decodeHeader(b[lengthBytes:end], inc)
 	if err == nil && (h.Cluster != l.Cluster || (h.Key != nil) != l.encrypted()) {
-		return nil, corruptf("%s belongs to a different backup destination", inc.name)
+		return nil, damagef(inc.name, "belongs to a different backup destination")
 	}
 	return h, err
 }

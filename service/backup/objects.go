@@ -82,7 +82,7 @@ func (p *Repository) put(ctx context.Context, name string, content []byte) error
 func (p *Repository) get(ctx context.Context, name string, offset, length int64) ([]byte, error) {
 	r, err := p.objects.open(ctx, name, offset, length)
 	if errors.Is(err, os.ErrNotExist) {
-		return nil, corruptf("%s is missing", name)
+		return nil, damagef(name, "is missing")
 	}
 	if err != nil {
 		return nil, err
@@ -90,7 +90,7 @@ func (p *Repository) get(ctx context.Context, name string, offset, length int64)
 	defer r.Close()
 	b := make([]byte, length)
 	if _, err = io.ReadFull(r, b); err == io.EOF || err == io.ErrUnexpectedEOF { //nolint:errorlint // errors of a broken connection wrap these
-		return nil, corruptf("%s is truncated", name)
+		return nil, damagef(name, "is truncated")
 	}
 	return b, err
 }

@@ -37,7 +37,7 @@ type stored struct {
 func (p *Repository) check(ctx context.Context, s stored) ([]byte, error) {
 	b, err := p.get(ctx, s.name, s.offset, s.size)
 	if err == nil && hexSum(b) != s.sha256 {
-		return nil, corruptf("%s is corrupt", s.name)
+		return nil, damagef(s.name, "is corrupt")
 	}
 	return b, err
 }
@@ -55,7 +55,7 @@ func (p *Repository) unpack(ctx context.Context, s stored) ([]byte, error) {
 		b, err = p.unzip.DecodeAll(b, nil)
 	}
 	if err != nil {
-		return nil, corruptf("%s cannot be decoded: %v", s.name, err)
+		return nil, damagef(s.name, "cannot be decoded: %v", err)
 	}
 	return b, nil
 }

@@ -30,8 +30,7 @@ const (
 	trailerBytes    = crc32.Size
 	tableChunkBytes = 256 << 10
 
-	damagedSuffix = ".damaged" // of an empty object that asks the next backup to store a table again
-	sourcePrefix  = "source-"  // of an empty object that names the node from which a Raft group's tables come
+	sourcePrefix = "source-" // of an empty object that names the node from which a Raft group's tables come
 )
 
 var (
@@ -181,7 +180,7 @@ type storedTable struct {
 func (p *Repository) openStoredTable(ctx context.Context, o object) (*storedTable, error) {
 	raw, err := p.objects.open(ctx, o.name, 0, o.size)
 	if errors.Is(err, os.ErrNotExist) {
-		return nil, corruptf("%s is missing", o.name)
+		return nil, damagef(o.name, "is missing")
 	}
 	if err != nil {
 		return nil, err
@@ -203,11 +202,11 @@ func (r *storedTable) Read(p []byte) (int, error) {
 	if r.left -= int64(n); err == nil && r.left == 0 {
 		var trailer [trailerBytes]byte
 		if _, err = io.ReadFull(r.from, trailer[:]); err == nil && binary.BigEndian.Uint32(trailer[:]) != r.trailer.Sum32() {
-			err = corruptf("%s is corrupt", r.name)
+			err = damagef(r.name, "is corrupt")
 		}
 	}
 	if err == io.EOF || err == io.ErrUnexpectedEOF { //nolint:errorlint // errors of a broken connection wrap these
-		err = corruptf("%s is truncated", r.name)
+		err = damagef(r.name, "is truncated")
 	}
 	r.failed = err
 	if err != nil {
@@ -232,7 +231,7 @@ func (p *Repository) openTable(ctx context.Context, o object, encrypted bool) (i
 		case stored.failed != nil:
 			return stored.failed
 		}
-		return corruptf("%s cannot be decrypted: %v", o.name, err)
+		return damagef(o.name, "cannot be decrypted: %v", err)
 	}
 	plain, err := p.decrypting(stored)
 	if err != nil {
@@ -258,7 +257,7 @@ func (p *Repository) checkTable(ctx context.Context, o object, s salt, encrypted
 	sum := sha256.New()
 	size, err := io.Copy(sum, r)
 	if want, _ := s.tableOf(path.Base(o.name)); err == nil && (store.TableSum(sum.Sum(nil)) != want.Sum || uint64(size) != want.Size) {
-		return corruptf("%s is corrupt", o.name)
+		return damagef(o.name, "is corrupt")
 	}
 	return err
 }
@@ -274,9 +273,9 @@ func (p *Repository) hasTables(ctx context.Context, m *Manifest, sizes map[strin
 		case err != nil:
 			return err
 		case o == nil:
-			return corruptf("%s is missing", want.name)
+			return damagef(want.name, "is missing")
 		case o.size != want.size:
-			return corruptf("%s has %d bytes, but the manifest records %d bytes", want.name, o.size, want.size)
+			return damagef(want.name, "has %d bytes, but the manifest records %d bytes", o.size, want.size)
 		}
 	}
 	return nil

@@ -155,10 +155,6 @@ func (v *verifier) tables(ctx context.Context, f *Full) error {
 	})
 }
 
-func (v *verifier) markDamaged(ctx context.Context, table string) (ok bool) {
-	return v.Prunable() == nil && v.put(ctx, table+damagedSuffix, nil) == nil
-}
-
 // snapshots verifies the Raft group snapshots in dir, and records the attachments that they reference.
 func (v *verifier) snapshots(ctx context.Context, dir string, k *Key, names []Part, groups ...Group) error {
 	s, err := v.saltOf(k)
@@ -248,7 +244,7 @@ func (v *verifier) files(ctx context.Context) error {
 	return inOrder(ctx, filesInFlight, slices.Sorted(maps.Keys(v.referenced)), func(ctx context.Context, name string) (int64, error) {
 		size, ok := sizes[name]
 		if !ok {
-			return 0, corruptf("%s is missing", name)
+			return 0, damagef(name, "is missing")
 		}
 		if v.out.Locked {
 			return 0, nil
