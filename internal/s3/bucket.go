@@ -55,6 +55,14 @@ type Object struct {
 	Key      string // without the prefix
 	Size     int64
 	Modified time.Time
+
+	StorageClass string // may be empty for the standard class
+
+	// Archived is true if the object cannot be read without a restore request. It is a hint, and only [ErrArchived] is proof:
+	//   - It is false for an object that has been restored, although that lasts only for some days. A server that omits the restore status
+	//     makes it true for such an object.
+	//   - Listings do not show the archive tiers of Intelligent-Tiering, and some servers report the storage class only in listings.
+	Archived bool
 }
 
 // Open returns a Bucket after checking that credentials are configured. It sends no request, so that a node can start while S3 is down.
@@ -116,7 +124,7 @@ func (b *Bucket) String() string { return b.at.String() }
 func (b *Bucket) Stat(ctx context.Context, key string) (o Object, err error) {
 	err = b.do(ctx, "read from", func(c *call) error {
 		info, err := b.client.StatObject(c.ctx, b.at.Bucket, b.at.Prefix+key, minio.StatObjectOptions{})
-		o = Object{Key: key, Size: info.Size, Modified: info.LastModified}
+		o = describe(key, info)
 		return err
 	})
 	return o, err

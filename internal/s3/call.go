@@ -90,9 +90,13 @@ func (c *call) explain(err error) error {
 		if response.Code == minio.NoSuchKey {
 			code = chat.NotFound
 		}
-		err = rejection(text)
-		if transient(response) {
+		switch {
+		case transient(response):
 			err = errors.New(text)
+		case response.Code == "InvalidObjectState":
+			err = archivedRejection{rejection(text)}
+		default:
+			err = rejection(text)
 		}
 	}
 	return humanize.New("bucket", code, fmt.Sprintf("cannot %s %s", c.verb, c.bucket), err)

@@ -19,7 +19,7 @@ import (
 func (b *Bucket) List(ctx context.Context, prefix string, visit func(Object) error) error {
 	var visitErr error
 	err := b.do(ctx, "list", func(c *call) error {
-		options := minio.ListObjectsOptions{Prefix: b.at.Prefix + prefix, Recursive: true, FetchOwner: new(false)}
+		options := minio.ListObjectsOptions{Prefix: b.at.Prefix + prefix, Recursive: true, FetchOwner: new(false), WithRestoreStatus: true}
 		c.pages = map[string]bool{}
 		for {
 			greatest, err := c.listFrom(options, func(o Object) bool {
@@ -27,6 +27,8 @@ func (b *Bucket) List(ctx context.Context, prefix string, visit func(Object) err
 				return visitErr == nil
 			})
 			switch {
+			case options.WithRestoreStatus && isRefusal(err): // the server or the credentials may not allow this option
+				options.WithRestoreStatus = false
 			case !options.UseV1 && lacksListV2(err):
 				options.UseV1 = true
 			case err != nil, visitErr != nil, greatest == options.StartAfter:
@@ -54,11 +56,17 @@ func (c *call) listFrom(options minio.ListObjectsOptions, visit func(Object) boo
 		}
 		greatest = max(greatest, info.Key)
 		c.watchdog.Pause()
-		if !visit(Object{Key: strings.TrimPrefix(info.Key, c.bucket.at.Prefix), Size: info.Size, Modified: info.LastModified}) {
+		if !visit(describe(strings.TrimPrefix(info.Key, c.bucket.at.Prefix), info)) {
 			break
 		}
 	}
 	return greatest, c.ctx.Err() // the library's iterator ends without an error if the context is canceled between two pages
+}
+
+// isRefusal reports whether the server has responded with an error that is not temporary.
+func isRefusal(err error) bool {
+	response, ok := errors.AsType[minio.ErrorResponse](err)
+	return ok && !transient(response)
 }
 
 // lacksListV2 reports whether an error may mean that the server implements only version 1 of ListObjects. Such a server either rejects

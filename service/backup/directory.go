@@ -127,7 +127,7 @@ func (d *directory) stat(_ context.Context, name string) (*object, error) {
 	if err != nil || info.IsDir() {
 		return nil, d.unlessAbsent(name, err)
 	}
-	return &object{name, info.Size(), info.ModTime()}, nil
+	return &object{name: name, size: info.Size(), modified: info.ModTime()}, nil
 }
 
 // unlessAbsent returns nil if the error means that nothing has the given name. A broken symbolic link remains an error: its disk may not be
@@ -163,7 +163,7 @@ func (d *directory) list(ctx context.Context, prefix string) (all []object, err 
 			}
 			all = append(all, below...)
 		default:
-			all = append(all, object{name, info.Size(), info.ModTime()})
+			all = append(all, object{name: name, size: info.Size(), modified: info.ModTime()})
 		}
 	}
 	return all, nil

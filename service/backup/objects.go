@@ -36,6 +36,10 @@ type object struct {
 	name     string
 	size     int64
 	modified time.Time
+
+	// archived is true if the bucket reports that the object cannot be read without a restore request. It is a hint, with the limits of
+	// s3.Object.Archived: do not rely on such an object, but try to read it if it is needed. Only [isArchived] is proof.
+	archived bool
 }
 
 // draft is an object that is being written and is not yet visible.

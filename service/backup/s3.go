@@ -129,6 +129,9 @@ func (r *resumingReader) connect() error {
 	if chat.CodeOf(err) == chat.NotFound {
 		return fmt.Errorf("%s: %w", r.name, os.ErrNotExist)
 	}
+	if errors.Is(err, s3.ErrArchived) {
+		return archivedDamage(r.name, r.in.storageClass(r.ctx, r.name))
+	}
 	return err
 }
 
@@ -154,11 +157,15 @@ func (r *resumingReader) Read(p []byte) (int, error) {
 // Close implements [io.Closer].
 func (r *resumingReader) Close() error { return r.body.Close() }
 
+func objectOf(o s3.Object) object {
+	return object{name: o.Key, size: o.Size, modified: o.Modified, archived: o.Archived}
+}
+
 func (b *s3Backend) stat(ctx context.Context, name string) (found *object, err error) {
 	err = b.retry(ctx, func() error {
 		o, err := b.bucket.Stat(ctx, name)
 		if err == nil {
-			found = &object{name, o.Size, o.Modified}
+			found = new(objectOf(o))
 		}
 		return err
 	})
@@ -177,7 +184,7 @@ func (b *s3Backend) list(ctx context.Context, prefix string) (all []object, err 
 	err = b.retry(ctx, func() error {
 		all = all[:0]
 		return b.bucket.List(ctx, prefix, func(o s3.Object) error {
-			all = append(all, object{o.Key, o.Size, o.Modified})
+			all = append(all, objectOf(o))
 			return nil
 		})
 	})

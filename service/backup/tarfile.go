@@ -81,7 +81,7 @@ func (t *tarFile) index(f *os.File) error {
 		}
 		name := path.Clean(h.Name)
 		if h.Typeflag == tar.TypeReg {
-			t.members[name] = member{object{name, h.Size, h.ModTime}, offset}
+			t.members[name] = member{object{name: name, size: h.Size, modified: h.ModTime}, offset}
 		}
 		t.end = offset + h.Size + -h.Size&(tarBlock-1)
 	}
@@ -196,7 +196,7 @@ func (d *tarDraft) commit(ctx context.Context) error {
 		return err
 	}
 	written, _ := to.Seek(0, io.SeekCurrent)
-	t.members[d.name] = member{object{d.name, d.size, now}, t.end + header}
+	t.members[d.name] = member{object{name: d.name, size: d.size, modified: now}, t.end + header}
 	t.end, t.corruption = t.end+written-tarTrailer, nil
 	return nil
 }

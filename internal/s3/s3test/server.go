@@ -58,6 +58,7 @@ type Server struct {
 
 	intercept atomic.Pointer[Interceptor]
 	partBytes sync.Map // size of each uploaded part, by partID
+	archived  sync.Map // archival, by key
 }
 
 type partID struct{ upload, number string }
@@ -145,7 +146,7 @@ func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 		Reject(w, http.StatusBadRequest, "EntityTooSmall")
 	default:
 		if i := s.intercept.Load(); i == nil || *i == nil || !(*i)(w, r) {
-			s.s3.ServeHTTP(w, r)
+			s.Serve(w, r)
 		}
 	}
 }
