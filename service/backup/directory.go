@@ -22,6 +22,8 @@ const (
 	draftSuffix = ".new"
 	// syncBytes limits the unsynced data in the page cache. A larger flush would stall the writes of a node on the same disk.
 	syncBytes = 2 << 20
+
+	namesPerRead = 1024 // of a directory
 )
 
 // directory stores backup objects as files under a root directory.
@@ -142,31 +144,46 @@ func (d *directory) unlessAbsent(name string, err error) error {
 	return nil
 }
 
-// list follows symbolic links, so that operators can put part of a repository on another disk.
-func (d *directory) list(ctx context.Context, prefix string) (all []object, err error) {
-	entries, err := os.ReadDir(d.locate(prefix))
-	if err = cmp.Or(ctx.Err(), d.unlessAbsent(prefix, err)); err != nil {
-		return nil, err
+func (d *directory) list(ctx context.Context, prefix string) ([]object, error) {
+	return collect(ctx, d, prefix)
+}
+
+func (d *directory) walk(ctx context.Context, prefix string, visit func(object) error) error {
+	dir, err := os.Open(d.locate(prefix))
+	if err != nil {
+		return cmp.Or(ctx.Err(), d.unlessAbsent(prefix, err))
 	}
-	for _, e := range entries {
-		name := prefix + e.Name()
-		switch info, err := os.Stat(d.locate(name)); {
-		case e.Name() == lostFound:
-		case err != nil:
-			if err := d.unlessAbsent(name, err); err != nil {
-				return nil, err
+	defer dir.Close()
+	for ctx.Err() == nil {
+		names, err := dir.Readdirnames(namesPerRead)
+		if errors.Is(err, io.EOF) {
+			return nil
+		}
+		if err != nil {
+			return d.unlessAbsent(prefix, err) // another process may have removed the directory
+		}
+		for _, name := range names {
+			if name == lostFound {
+				continue
 			}
-		case info.IsDir():
-			below, err := d.list(ctx, name+"/")
-			if err != nil {
-				return nil, err
+			if err := d.walkEntry(ctx, prefix+name, dir.Name()+string(filepath.Separator)+name, visit); err != nil {
+				return err
 			}
-			all = append(all, below...)
-		default:
-			all = append(all, object{name: name, size: info.Size(), modified: info.ModTime()})
 		}
 	}
-	return all, nil
+	return ctx.Err()
+}
+
+// walkEntry follows symbolic links, so that operators can put part of a repository on another disk.
+func (d *directory) walkEntry(ctx context.Context, name, path string, visit func(object) error) error {
+	switch info, err := os.Stat(path); {
+	case err != nil:
+		return d.unlessAbsent(name, err)
+	case info.IsDir():
+		return d.walk(ctx, name+"/", visit)
+	default:
+		return visit(object{name: name, size: info.Size(), modified: info.ModTime()})
+	}
 }
 
 func (d *directory) findConfig(ctx context.Context) (config *object, others bool, err error) {

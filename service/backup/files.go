@@ -310,10 +310,32 @@ func (c *fileCopier) writeNames(ctx context.Context, dir string) ([]Part, error)
 	return w.finish()
 }
 
-func (p *Repository) readNames(ctx context.Context, dir string, parts []Part) ([]string, error) {
-	var text strings.Builder
-	err := p.copyStream(ctx, stream{dir: dir, parts: parts}, &text)
-	return strings.Fields(text.String()), err
+// eachName visits the names in a list that [fileCopier.writeNames] stored, without holding the list in memory. It stops at the first error
+// from the function `visit`, and returns that error.
+func (p *Repository) eachName(ctx context.Context, dir string, parts []Part, visit func(name string) error) error {
+	var begun []byte // a name may continue in the next part
+	return p.copyStream(ctx, stream{dir: dir, parts: parts}, writerFunc(func(text []byte) (int, error) {
+		for line := range bytes.Lines(text) {
+			begun = append(begun, line...)
+			name, complete := bytes.CutSuffix(begun, []byte("\n"))
+			if !complete {
+				break
+			}
+			if err := visit(string(name)); err != nil {
+				return 0, err
+			}
+			begun = begun[:0]
+		}
+		return len(text), nil
+	}))
+}
+
+func (p *Repository) readNames(ctx context.Context, dir string, parts []Part) (names []string, err error) {
+	err = p.eachName(ctx, dir, parts, func(name string) error {
+		names = append(names, name)
+		return nil
+	})
+	return names, err
 }
 
 // previewBytesMax limits the size of a preview read from a backup. It is far above the size that nodes accept.

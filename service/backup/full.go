@@ -228,7 +228,7 @@ func (t *fullBackup) undo(ctx context.Context) {
 		return
 	}
 	for _, dir := range []string{fullDir, filesDir, tablesDir} {
-		if left, err := t.objects.list(ctx, dir); err != nil || len(left) > 0 {
+		if left, err := t.hasObjects(ctx, dir); err != nil || left {
 			return
 		}
 	}

@@ -8,6 +8,8 @@ import (
 	"hash"
 	"io"
 	"os"
+	"slices"
+	"strings"
 	"time"
 )
 
@@ -21,6 +23,9 @@ type objects interface {
 	stat(ctx context.Context, name string) (*object, error)
 	// list returns the objects whose names begin with prefix, sorted by name. The prefix must end in a slash.
 	list(ctx context.Context, prefix string) ([]object, error)
+	// walk is like list, but its memory does not grow with the number of objects. It visits them one at a time in any order, and may visit
+	// one again after a failed request. It stops at the first error from the function `visit`, and returns that error.
+	walk(ctx context.Context, prefix string, visit func(object) error) error
 	// findConfig returns the repository's configuration object ([configFile]) if it exists. Otherwise it reports whether the destination contains
 	// any other object.
 	findConfig(ctx context.Context) (config *object, others bool, err error)
@@ -40,6 +45,28 @@ type object struct {
 	// archived is true if the bucket reports that the object cannot be read without a restore request. It is a hint, with the limits of
 	// s3.Object.Archived: do not rely on such an object, but try to read it if it is needed. Only [isArchived] is proof.
 	archived bool
+}
+
+// collect implements [objects.list] with [objects.walk].
+func collect(ctx context.Context, from objects, prefix string) (all []object, err error) {
+	err = from.walk(ctx, prefix, func(o object) error {
+		all = append(all, o)
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	slices.SortFunc(all, func(a, b object) int { return strings.Compare(a.name, b.name) })
+	return slices.CompactFunc(all, func(a, b object) bool { return a.name == b.name }), nil
+}
+
+// hasObjects reports whether the name of any object begins with prefix.
+func (p *Repository) hasObjects(ctx context.Context, prefix string) (bool, error) {
+	err := p.objects.walk(ctx, prefix, func(object) error { return errStopFetching })
+	if errors.Is(err, errStopFetching) {
+		return true, nil
+	}
+	return false, err
 }
 
 // draft is an object that is being written and is not yet visible.

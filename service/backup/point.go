@@ -423,8 +423,8 @@ func (pt *Point) Tail(ctx context.Context, id shard.GroupID, after uint64, apply
 func (pt *Point) OpenFile(ctx context.Context, c files.Copy) (io.ReadCloser, error) {
 	pt.listed.Do(func() {
 		if pt.Files.Bytes == 0 {
-			list, err := pt.repo.objects.list(ctx, filesDir)
-			pt.noFiles = err == nil && len(list) == 0
+			hasFiles, err := pt.repo.hasObjects(ctx, filesDir)
+			pt.noFiles = err == nil && !hasFiles
 		}
 	})
 	if pt.noFiles {

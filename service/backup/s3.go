@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -8,7 +9,6 @@ import (
 	"io"
 	"os"
 	"slices"
-	"strings"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/backoff"
@@ -180,16 +180,23 @@ func (b *s3Backend) stat(ctx context.Context, name string) (found *object, err e
 	return found, err
 }
 
-func (b *s3Backend) list(ctx context.Context, prefix string) (all []object, err error) {
-	err = b.retry(ctx, func() error {
-		all = all[:0]
-		return b.bucket.List(ctx, prefix, func(o s3.Object) error {
-			all = append(all, objectOf(o))
-			return nil
+func (b *s3Backend) list(ctx context.Context, prefix string) ([]object, error) {
+	return collect(ctx, b, prefix)
+}
+
+func (b *s3Backend) walk(ctx context.Context, prefix string, visit func(object) error) error {
+	var stopped error // by the caller, which is no reason to retry
+	err := b.retry(ctx, func() error {
+		err := b.bucket.List(ctx, prefix, func(o s3.Object) error {
+			stopped = visit(objectOf(o))
+			return stopped
 		})
+		if stopped != nil {
+			return nil
+		}
+		return err
 	})
-	slices.SortFunc(all, func(a, b object) int { return strings.Compare(a.name, b.name) })
-	return slices.CompactFunc(all, func(a, b object) bool { return a.name == b.name }), err
+	return cmp.Or(stopped, err)
 }
 
 func (b *s3Backend) findConfig(ctx context.Context) (config *object, others bool, err error) {

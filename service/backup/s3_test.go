@@ -121,6 +121,15 @@ func (l incompleteListing) list(ctx context.Context, prefix string) ([]object, e
 	return slices.DeleteFunc(all, func(o object) bool { return l.omits(o.name) }), err
 }
 
+func (l incompleteListing) walk(ctx context.Context, prefix string, visit func(object) error) error {
+	return l.objects.walk(ctx, prefix, func(o object) error {
+		if l.omits(o.name) {
+			return nil
+		}
+		return visit(o)
+	})
+}
+
 func TestRestoreDoesNotTrustListings(t *testing.T) {
 	t.Parallel()
 	s := newScene(t, 1, s3test.Start(t).Address("b"), Options{})

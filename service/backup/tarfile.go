@@ -220,16 +220,25 @@ func (t *tarFile) stat(_ context.Context, name string) (*object, error) {
 	return nil, nil
 }
 
-func (t *tarFile) list(_ context.Context, prefix string) (all []object, _ error) {
+func (t *tarFile) list(ctx context.Context, prefix string) ([]object, error) {
+	return collect(ctx, t, prefix)
+}
+
+func (t *tarFile) walk(_ context.Context, prefix string, visit func(object) error) error {
+	var found []object
 	t.mu.Lock()
-	defer t.mu.Unlock()
 	for name, m := range t.members {
 		if strings.HasPrefix(name, prefix) {
-			all = append(all, m.object)
+			found = append(found, m.object)
 		}
 	}
-	slices.SortFunc(all, func(a, b object) int { return strings.Compare(a.name, b.name) })
-	return all, nil
+	t.mu.Unlock()
+	for _, o := range found {
+		if err := visit(o); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (t *tarFile) findConfig(context.Context) (config *object, others bool, err error) {
