@@ -29,6 +29,7 @@ func TestNames(t *testing.T) {
 		"chatnode-backup.json",
 		"full/" + b.Name + "/g0001/000000.part",
 		"full/" + b.Name + "/g0002/000000.part",
+		"full/" + b.Name + "/manifest.copy.json",
 		"full/" + b.Name + "/manifest.json",
 	}
 	if diff := cmp.Diff(want, tree(t, dir)); diff != "" {
@@ -57,7 +58,7 @@ func TestSecondStandsBeside(t *testing.T) {
 	first := take(t, c, dir)
 	c.Put(t, 2, 7, 3)
 	second := take(t, c, dir)
-	if len(tree(t, first.Path)) != 3 || first.Name >= second.Name {
+	if len(tree(t, first.Path)) != 4 || first.Name >= second.Name {
 		t.Errorf("%s with %v, then %s", first.Name, tree(t, first.Path), second.Name)
 	}
 	if err := open(t, dir, Options{}).put(t.Context(), fullDir+"20990101T000000Z/g0001/000000.part", []byte("cut short")); err != nil {
@@ -221,7 +222,7 @@ func TestWrongDirectories(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := os.Remove(filepath.Join(b.Base.Path, manifestFile)); err != nil {
+	if err := errors.Join(os.Remove(filepath.Join(b.Base.Path, manifestFile)), os.Remove(filepath.Join(b.Base.Path, manifestCopyFile))); err != nil {
 		t.Fatal(err)
 	}
 	for dir, want := range map[string]string{

@@ -193,9 +193,19 @@ func testNoBackupBeforeItsEnd(t *testing.T, layout Layout) {
 	s, steps := newScene(t, 2, t.TempDir(), Options{Layout: layout}), 0
 	s.share("a file")
 	var mu sync.Mutex
+	copying := false // the copy of the manifest follows the end of the backup
+	s.objects = hooked{s.objects, func(_, name string) error {
+		mu.Lock()
+		defer mu.Unlock()
+		copying = copying || strings.HasSuffix(name, manifestCopyFile)
+		return nil
+	}}
 	s.objects = watched{s.objects, func() {
 		mu.Lock()
 		defer mu.Unlock()
+		if copying {
+			return
+		}
 		steps++
 		if countComplete(t, s.dest) > 0 {
 			t.Errorf("a backup is listed before object %d", steps)
@@ -228,7 +238,8 @@ func TestTar(t *testing.T) {
 	c.Wrap = nil
 	take(t, c, path)
 	two := must(os.ReadFile(path))
-	for end := len(one); end < len(two)-tarTrailer-tarBlock; end += 300 { // where the second run may have been killed
+	manifestCopy := bytes.LastIndex(two, []byte("/"+manifestCopyFile))
+	for end := len(one); end < manifestCopy-manifestCopy%tarBlock-tarBlock; end += 300 { // where the second run may have been killed
 		os.WriteFile(path, two[:end], 0o600)
 		if countComplete(t, path) != 1 {
 			t.Errorf("cut to %d of %d bytes it has %d backups", end, len(two), countComplete(t, path))

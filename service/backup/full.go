@@ -134,6 +134,9 @@ func (t *fullBackup) run(ctx context.Context, m *shard.Map, started time.Time) (
 	if err := t.put(ctx, t.dir+manifestFile, text); err != nil {
 		return nil, err
 	}
+	if err := t.put(ctx, t.dir+manifestCopyFile, text); err != nil {
+		t.o.Note("warning: the backup is complete, but the second copy of its manifest could not be stored: " + humanize.Reason(err))
+	}
 	if t.marker != "" {
 		_ = t.objects.remove(ctx, t.marker) // harmless once the manifest exists, and some buckets forbid deletion
 	}

@@ -155,8 +155,10 @@ func (r *pruner) removeBackups(ctx context.Context, from time.Time) error {
 			kept = append(kept, f)
 			continue
 		}
-		if err := r.objects.remove(ctx, f.dir()+manifestFile); err != nil { // remove the manifest first, so that a partly removed backup never looks complete
-			return err
+		for _, name := range []string{manifestCopyFile, manifestFile} { // these go first, so that a partly removed backup never looks complete
+			if err := r.objects.remove(ctx, f.dir()+name); err != nil {
+				return err
+			}
 		}
 		if err := r.drop(ctx, f.objects); err != nil {
 			return err

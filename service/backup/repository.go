@@ -32,6 +32,9 @@ const (
 	leasesDir    = "pruning/"
 	manifestFile = "manifest.json"
 	stampLayout  = "20060102T150405Z"
+
+	// manifestCopyFile has the same content as [manifestFile], without which all other objects of a backup would be useless.
+	manifestCopyFile = "manifest.copy.json"
 )
 
 const (

@@ -222,6 +222,7 @@ func TestPruneWithALostTable(t *testing.T) {
 	}
 
 	check(t, s.put(t.Context(), f.dir()+manifestFile, []byte("unreadable")))
+	check(t, s.put(t.Context(), f.dir()+manifestCopyFile, []byte("unreadable")))
 	_, err := s.Prune(t.Context(), 0)
 	wantError(t, err, chat.Corrupt, "manifest is corrupt")
 	if len(s.storedTables()) == 0 {

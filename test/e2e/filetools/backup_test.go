@@ -124,8 +124,10 @@ func pruneAfterRemoving(t *testing.T, dir string, f shared, backups ...string) {
 		if said, code := prune(); code != 0 || len(f.in(dir)) != 1 {
 			t.Fatalf("prune has failed, or removed what %s names: %s", path, said)
 		}
-		if err := os.Remove(filepath.Join(path, "manifest.json")); err != nil {
-			t.Fatal(err)
+		for _, name := range []string{"manifest.json", "manifest.copy.json"} {
+			if err := os.Remove(filepath.Join(path, name)); err != nil {
+				t.Fatal(err)
+			}
 		}
 		if said, code := prune(); code == 0 || !strings.Contains(said, "is in progress") {
 			t.Errorf("prune beside a backup that is not whole: %s", said)
