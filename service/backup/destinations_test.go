@@ -113,7 +113,7 @@ func TestEveryByteCounts(t *testing.T) {
 				spoil(t, filepath.Join(above, file), func() bool {
 					if name == "b.tar" {
 						s.objects.close()
-						s.objects = must(openTar(s.dest))
+						s.objects = must(openTar(s.dest, s.temp))
 					}
 					v, err := s.Verify(t.Context())
 					return err != nil || len(v.Faults) > 0

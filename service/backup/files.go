@@ -5,13 +5,10 @@ import (
 	"context"
 	"crypto/rand"
 	"crypto/sha256"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"hash"
 	"io"
-	"maps"
-	"slices"
 	"strings"
 	"sync"
 	"syscall"
@@ -30,7 +27,6 @@ import (
 const (
 	corruptTriesMax = 3  // maximum attempts to fetch a corrupt attachment, each from a different node
 	missingNotesMax = 10 // maximum number of missing attachments that are reported individually
-	previewSuffix   = ".preview"
 )
 
 // FileCount counts the attachments in a backup. Previews are included only in Bytes.
@@ -38,10 +34,16 @@ type FileCount struct {
 	Files   int64 `json:"files"`
 	Bytes   int64 `json:"bytes"`
 	Missing int64 `json:"missing"` // attachments that could not be read or stored; not included in Files or Bytes
+
+	// Rejected counts the missing attachments that the destination did not accept. The cluster still has those, unlike the others.
+	Rejected int64 `json:"rejected,omitempty"`
 }
 
 func (n *FileCount) add(more FileCount) {
-	n.Files, n.Bytes, n.Missing = n.Files+more.Files, n.Bytes+more.Bytes, n.Missing+more.Missing
+	n.Files += more.Files
+	n.Bytes += more.Bytes
+	n.Missing += more.Missing
+	n.Rejected += more.Rejected
 }
 
 // CopiesOf returns what a backup stores for an attachment: the file itself and its preview, if any. It makes no difference whether the
@@ -52,21 +54,6 @@ func CopiesOf(f *rows.File) []files.Copy {
 		onNodes.Where = rows.OnNodes
 	}
 	return files.Wanted(&onNodes)
-}
-
-// nameOf returns the name under which an attachment or its preview is stored in the repository. Each sender generates its own preview, so
-// two identical files can have different previews and do not share a preview object.
-func (s salt) nameOf(c files.Copy) string {
-	if !c.Preview {
-		return s.nameOfSum(c.Sum[:])
-	}
-	sum := sha256.Sum256(slices.Concat(c.Sum[:], c.Place[:], c.ID[:]))
-	return s.nameOfSum(sum[:]) + previewSuffix
-}
-
-func (s salt) nameOfSum(sum []byte) string {
-	name := hex.EncodeToString(s.hide(sum))
-	return filesDir + name[:2] + "/" + name
 }
 
 // surveyRows returns a validator for the snapshot stream of a Raft group. The validator calls the function `visit` for each attachment row,
@@ -107,47 +94,161 @@ func uploadsOf(list []rows.File) (all []upload) {
 	return all
 }
 
-// fileCopier copies the attachments of one full backup, snapshot or incremental backup.
+// fileCopier copies the attachments of one full backup, snapshot or incremental backup. It must be closed.
 type fileCopier struct {
 	*Repository
-	src      Source
-	salt     salt
-	pace     *pacer
-	meter    *meter        // nil unless the backup is a full one
-	within   time.Duration // the time in which a snapshot should be copied, and then its attachments; 0 means no deadline
-	existing sync.Map      // sizes of the objects already in the repository, by name
+	src    Source
+	salt   salt
+	pace   *pacer
+	meter  *meter        // nil unless the backup is a full one
+	within time.Duration // the time in which a snapshot should be copied, and then its attachments; 0 means no deadline
 
-	mu         sync.Mutex // guards the fields below while attachments are being copied
-	count      FileCount
-	referenced map[string]bool // names of the objects that the backup references
+	existing   *fileIndex // the objects in the repository, tagged with their condition
+	referenced *fileIndex // the objects that the backup references
+	emptyBytes int64      // size of an empty encrypted object; 0 without encryption
+
+	mu    sync.Mutex // guards count while attachments are being copied
+	count FileCount
 }
 
+// The conditions of an object in [fileCopier.existing].
+const (
+	fileReadable int64 = iota
+	fileDamaged        // it has a damage marker
+	fileArchived
+)
+
 func (p *Repository) newFileCopier(src Source, s salt) *fileCopier {
-	return &fileCopier{Repository: p, src: src, salt: s, pace: p.pace, referenced: map[string]bool{}}
+	return &fileCopier{Repository: p, src: src, salt: s, pace: p.pace, existing: p.temp.newIndex(), referenced: p.temp.newIndex()}
+}
+
+func (c *fileCopier) close() {
+	c.existing.close()
+	c.referenced.close()
 }
 
 // survey lists the attachments already in the repository, so that they are not copied again.
 func (c *fileCopier) survey(ctx context.Context) error {
-	all, err := c.objects.list(ctx, filesDir)
-	for _, o := range all {
-		c.existing.Store(o.name, o.size)
-	}
-	return fromDestination(err)
-}
-
-// copyAll copies the listed attachments that are not yet in the repository. They belong to the snapshot in dir.
-func (c *fileCopier) copyAll(ctx context.Context, dir string, list []rows.File) error {
 	if c.o.WithoutFiles {
 		return nil
 	}
-	uploads, missing := uploadsOf(list), uint64(0)
-	for _, u := range uploads {
-		if !c.has(c.salt.nameOf(u.Copy), u) {
-			missing += uint64(u.Size)
+	empty, err := c.encrypt(nil)
+	if err != nil {
+		return err
+	}
+	c.emptyBytes = int64(len(empty))
+	archived := ""
+	err = c.objects.walk(ctx, filesDir, func(o object) error {
+		id, ok := parseFileID(o.name)
+		if !ok {
+			return nil
+		}
+		if o.archived {
+			archived = o.name
+			return c.existing.put(id, fileInfo{o.size, fileArchived})
+		}
+		return c.existing.put(id, fileInfo{o.size, fileReadable})
+	})
+	if err != nil {
+		return fromDestination(err)
+	}
+	if archived != "" {
+		c.o.Note(fmt.Sprintf("warning: the bucket has archived attachments, such as %s. A restore cannot read them, so this backup stores those "+
+			"that it needs again: exclude the backups from the bucket's lifecycle rule", c.objects.locate(archived)))
+	}
+	if err := c.surveyDamage(ctx); err != nil {
+		return fromDestination(err)
+	}
+	return c.existing.compact()
+}
+
+func (c *fileCopier) surveyDamage(ctx context.Context) error {
+	marked, err := c.markedDamage(ctx, nil)
+	if err != nil {
+		return err
+	}
+	for name := range marked {
+		if id, ok := parseFileID(name); ok {
+			if err := c.existing.put(id, fileInfo{tag: fileDamaged}); err != nil {
+				return err
+			}
 		}
 	}
-	c.meter.addFiles(work{total: missing})
-	defer c.pace.require(missing, c.within)()
+	return nil
+}
+
+// intact returns the entry that [fileCopier.existing] has for an attachment that need not be stored again.
+func (c *fileCopier) intact(of files.Copy) fileInfo {
+	size := of.Size
+	if of.Preview {
+		size += sha256.Size
+	}
+	return fileInfo{storedTableBytes(size, c.emptyBytes) - trailerBytes, fileReadable}
+}
+
+// copyAll copies the queued attachments that are not yet in the repository. They belong to the snapshot in dir.
+func (c *fileCopier) copyAll(ctx context.Context, dir string, all *fileQueue) error {
+	lacking := c.temp.newQueue()
+	defer lacking.close()
+	var total uint64
+	err := all.eachBatch(func(batch []rows.File) error {
+		for i := range batch {
+			size, complete, err := c.reuse(&batch[i])
+			if err != nil {
+				return err
+			}
+			if !complete {
+				lacking.add(batch[i])
+				total += size
+			}
+		}
+		return context.Cause(ctx)
+	})
+	if err != nil {
+		return err
+	}
+	c.meter.addFiles(work{total: total})
+	defer c.pace.require(total, c.within)()
+	return lacking.eachBatch(func(batch []rows.File) error { return c.copyBatch(ctx, dir, uploadsOf(batch)) })
+}
+
+// reuse adds an attachment to the backup if the repository has both the file and its preview. Otherwise it returns the bytes to copy.
+func (c *fileCopier) reuse(f *rows.File) (lacking uint64, complete bool, err error) {
+	copies, ids := CopiesOf(f), make([]fileID, 0, 2)
+	for _, one := range copies {
+		id := c.salt.idOf(one)
+		info, found, err := c.existing.get(id)
+		switch {
+		case err != nil:
+			return 0, false, err
+		case found && info == c.intact(one):
+			ids = append(ids, id)
+		default:
+			lacking += uint64(one.Size)
+		}
+	}
+	if len(ids) < len(copies) {
+		return lacking, false, nil
+	}
+	for i, id := range ids {
+		if err := c.reference(id, copies[i]); err != nil {
+			return 0, false, err
+		}
+	}
+	return 0, true, nil
+}
+
+func (c *fileCopier) reference(id fileID, of files.Copy) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.count.Bytes += of.Size
+	if !of.Preview {
+		c.count.Files++
+	}
+	return c.referenced.put(id, fileInfo{})
+}
+
+func (c *fileCopier) copyBatch(ctx context.Context, dir string, uploads []upload) error {
 	return inOrder(ctx, filesInFlight, uploads, func(ctx context.Context, u upload) (struct{}, error) {
 		fetch := func() error { return c.retry(ctx, u.String(), func() error { return c.fetch(ctx, u) }) }
 		err := fetch()
@@ -189,59 +290,68 @@ func (c *fileCopier) acceptsWrites(ctx context.Context, dir string) bool {
 // done records the result of copying an attachment. An attachment that the cluster has lost, or that the destination does not accept, does
 // not fail the backup, because otherwise no later backup could ever succeed.
 func (c *fileCopier) done(u upload, err error) error {
-	c.mu.Lock()
-	defer c.mu.Unlock()
 	skipped, isSkipped := errors.AsType[skippedError](err)
 	switch code := chat.CodeOf(err); {
 	case err == nil:
-		c.referenced[c.salt.nameOf(u.Copy)] = true
-		c.count.Bytes += u.Size
-		if !u.Preview {
-			c.count.Files++
-		}
+		return c.reference(c.salt.idOf(u.Copy), u.Copy)
 	case isSkipped:
-		c.skip(u, "the backup destination did not accept it, and the next full backup will try again: "+humanize.Reason(skipped.error))
-	case code == chat.Expired || code == chat.Corrupt:
-		c.skip(u, "it was just deleted, is lost or cannot be read: "+humanize.Reason(err))
+		return c.skip(u, FileCount{Missing: 1, Rejected: 1},
+			"the backup destination did not accept it, and the next full backup will try again: "+humanize.Reason(skipped.error))
+	case code == chat.Expired: // the nodes report a deleted file and a lost one alike
+		return c.skip(u, FileCount{Missing: 1}, "it was just deleted, is lost or cannot be read: "+humanize.Reason(err))
+	case code == chat.Corrupt:
+		return c.skip(u, FileCount{Missing: 1}, "the cluster's copies of it are corrupt: "+humanize.Reason(err))
 	case code == chat.Unavailable && !isDestinationError(err):
 		return chat.Plain(opTake, code, fmt.Sprintf("cannot read attachments from the cluster: %s; to protect the messages in the meantime, "+
 			"back up to a separate destination with --without-files", humanize.Reason(err)), err)
-	default:
+	}
+	return err
+}
+
+// skip leaves an attachment out of the backup. If the repository has an archived copy, that may be the last one, so the backup references it
+// instead, and pruning keeps it.
+func (c *fileCopier) skip(u upload, as FileCount, reason string) error {
+	id := c.salt.idOf(u.Copy)
+	info, _, err := c.existing.get(id)
+	if err != nil {
 		return err
+	}
+	if info.tag == fileArchived {
+		return c.reference(id, u.Copy)
+	}
+	if u.Preview {
+		return nil
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.count.add(as)
+	if c.count.Missing <= missingNotesMax {
+		c.o.Note(fmt.Sprintf("skipped %s (%s), because %s", u, humanize.Bytes(u.Size), reason))
 	}
 	return nil
 }
 
-func (c *fileCopier) skip(u upload, reason string) {
-	if u.Preview {
-		return
+// fetch copies an attachment unless the repository already has an intact copy.
+func (c *fileCopier) fetch(ctx context.Context, u upload) error {
+	id := c.salt.idOf(u.Copy)
+	had, found, err := c.existing.get(id)
+	if err != nil || found && had == c.intact(u.Copy) {
+		return err
 	}
-	if c.count.Missing++; c.count.Missing <= missingNotesMax {
-		c.o.Note(fmt.Sprintf("skipped %s (%s), because %s", u, humanize.Bytes(u.Size), reason))
-	}
-}
-
-func (c *fileCopier) has(name string, u upload) bool {
-	size, ok := c.existing.Load(name)
-	return ok && size.(int64) >= u.Size
-}
-
-// fetch copies an attachment unless the repository already has it.
-func (c *fileCopier) fetch(ctx context.Context, u upload) (err error) {
-	name := c.salt.nameOf(u.Copy)
-	if c.has(name, u) {
-		return nil
-	}
+	name := id.name()
 	for range corruptTriesMax {
 		if err = c.write(ctx, name, u); chat.CodeOf(err) != chat.Corrupt {
 			break
 		}
 	}
-	if err == nil {
-		c.existing.Store(name, u.Size)
-		c.meter.addFiles(work{done: uint64(u.Size)})
+	if err != nil {
+		return err
 	}
-	return err
+	if had.tag == fileDamaged {
+		_ = c.objects.remove(failFast(ctx), markerOf(name)) // a marker that is older than its object has no effect
+	}
+	c.meter.addFiles(work{done: uint64(u.Size)})
+	return c.existing.put(id, c.intact(u.Copy))
 }
 
 // write copies an attachment and commits the object only after verifying it. No row records the hash of a preview, so that hash
@@ -294,48 +404,6 @@ func (w *checkedWriter) Write(p []byte) (int, error) {
 		return 0, chat.E(opTake, chat.Corrupt, "the attachment received from a node does not match the hash recorded in its message", nil)
 	}
 	return len(p), nil
-}
-
-func (c *fileCopier) names() []string { return slices.Sorted(maps.Keys(c.referenced)) }
-
-// writeNames stores the list of attachment objects that a backup references. With this list, pruning can tell which attachments are in use
-// without reading the snapshots and without a secret key.
-func (c *fileCopier) writeNames(ctx context.Context, dir string) ([]Part, error) {
-	w := &partWriter{ctx: ctx, repo: c.Repository, dir: dir, series: namesSeries}
-	for _, name := range c.names() {
-		if _, err := io.WriteString(w, name+"\n"); err != nil {
-			return nil, err
-		}
-	}
-	return w.finish()
-}
-
-// eachName visits the names in a list that [fileCopier.writeNames] stored, without holding the list in memory. It stops at the first error
-// from the function `visit`, and returns that error.
-func (p *Repository) eachName(ctx context.Context, dir string, parts []Part, visit func(name string) error) error {
-	var begun []byte // a name may continue in the next part
-	return p.copyStream(ctx, stream{dir: dir, parts: parts}, writerFunc(func(text []byte) (int, error) {
-		for line := range bytes.Lines(text) {
-			begun = append(begun, line...)
-			name, complete := bytes.CutSuffix(begun, []byte("\n"))
-			if !complete {
-				break
-			}
-			if err := visit(string(name)); err != nil {
-				return 0, err
-			}
-			begun = begun[:0]
-		}
-		return len(text), nil
-	}))
-}
-
-func (p *Repository) readNames(ctx context.Context, dir string, parts []Part) (names []string, err error) {
-	err = p.eachName(ctx, dir, parts, func(name string) error {
-		names = append(names, name)
-		return nil
-	})
-	return names, err
 }
 
 // previewBytesMax limits the size of a preview read from a backup. It is far above the size that nodes accept.
@@ -398,7 +466,7 @@ func (r *fileReader) fail() error {
 func (r *fileReader) Read(p []byte) (int, error) {
 	n, err := r.plain.Read(p)
 	r.sum.Write(p[:n]) // writing to a hash never fails
-	if err == nil || err == io.EOF && r.salt.nameOfSum(r.sum.Sum(nil)) == r.name {
+	if err == nil || err == io.EOF && r.salt.idOfSum(r.sum.Sum(nil)).name() == r.name {
 		return n, err
 	}
 	return n, r.fail()

@@ -246,6 +246,7 @@ func (t *fullBackup) fill(ctx context.Context, m *shard.Map, out *Manifest) erro
 		return err
 	}
 	files := t.newFileCopier(t.src, salt)
+	defer files.close()
 	files.within = t.timetable(m).each
 	if err := files.survey(ctx); err != nil {
 		return err

@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -91,7 +92,7 @@ type partWriter struct {
 	series string // prefix of the part names
 	secret bool
 
-	streamBytes uint64 // the length of the whole stream; 0 if it is unknown
+	partBytes int // uncompressed size of a part; 0 means [PartBytes]
 
 	filling *partBuffer // nil until the first byte of a part is written
 	parts   []Part
@@ -125,7 +126,7 @@ func partBytes(streamBytes uint64) int {
 
 // Write implements [io.Writer].
 func (w *partWriter) Write(p []byte) (int, error) {
-	size := partBytes(w.streamBytes)
+	size := cmp.Or(w.partBytes, PartBytes)
 	for rest := p; len(rest) > 0; {
 		if w.filling == nil {
 			w.filling = w.repo.partBuffer()

@@ -63,6 +63,7 @@ type Options struct {
 	backoff      backoff.Policy // delays between retries
 	stallTimeout time.Duration  // timeout for an unresponsive S3 server
 	streams      int            // see [defaultStreams]
+	batchFiles   int            // see [defaultBatchFiles]
 	bridgeBytes  uint64         // see [bridgeBytesMax]
 }
 
@@ -73,6 +74,7 @@ type Repository struct {
 	zip     *zstd.Encoder
 	unzip   *zstd.Decoder
 	pace    *pacer
+	temp    *tempSpace
 	stream  chan struct{}    // semaphore for taking a snapshot
 	spare   chan *partBuffer // reusable buffers: each stream fills one while the other is stored
 
@@ -87,6 +89,7 @@ func Open(dest string, o Options) (p *Repository, err error) {
 	}
 	o.streams, o.bridgeBytes = cmp.Or(o.streams, defaultStreams()), cmp.Or(o.bridgeBytes, bridgeBytesMax)
 	p = &Repository{o: o, pace: newPacer(o.Rate, o.AdaptRate), stream: make(chan struct{}, o.streams), spare: make(chan *partBuffer, 2*o.streams)}
+	p.temp = &tempSpace{batchFiles: cmp.Or(o.batchFiles, defaultBatchFiles), note: o.Note}
 	info, absent := os.Stat(dest)
 	switch scheme, _, isURL := strings.Cut(dest, "://"); {
 	case isURL && scheme == "s3":
@@ -94,7 +97,7 @@ func Open(dest string, o Options) (p *Repository, err error) {
 	case dest == "", isURL && absent != nil:
 		err = errors.New("the backup destination must be a directory, FILE.tar or s3://BUCKET/PREFIX")
 	case strings.HasSuffix(dest, ".tar") && (absent != nil || !info.IsDir()):
-		p.objects, err = openTar(dest)
+		p.objects, err = openTar(dest, p.temp)
 	default:
 		p.objects = &directory{root: dest}
 	}

@@ -237,6 +237,7 @@ func filesOf(message *conv.Append) (list []rows.File) {
 // copyUploads copies the attachments of the new messages. It returns those that could not be read or stored at the moment.
 func (r *round) copyUploads(ctx context.Context) (pending []upload, err error) {
 	files := r.newFileCopier(r.src, r.salt)
+	defer files.close()
 	files.pace = newPacer(0, false) // no rate limit: waiting for attachments would delay the backup of all new messages
 	err = inOrder(ctx, filesInFlight, r.uploads,
 		func(ctx context.Context, u upload) (struct{}, error) {
@@ -260,7 +261,11 @@ func (r *round) copyUploads(ctx context.Context) (pending []upload, err error) {
 			}
 			return nil
 		})
-	r.Files, r.Names = files.count, files.names()
+	if err != nil {
+		return nil, err
+	}
+	r.Files = files.count
+	r.Names, err = files.names()
 	r.changed = r.changed || r.Files.Missing > 0 // an attachment may be given up only if an increment records that
 	return pending, err
 }
@@ -279,10 +284,13 @@ func (r *round) addSnapshot(ctx context.Context, s *section) (err error) {
 		}
 	}()
 	files := r.newFileCopier(r.src, r.salt)
+	defer files.close()
 	if r.o.AdaptRate {
 		files.within = snapshotTimeMax
 	}
-	copied, h, referenced, err := (&snapshotter{fileCopier: files, dir: snap.dir(), level: r.Level, accept: r.skipIfLarge(s)}).snapshot(ctx, s.Group)
+	attachments := r.temp.newQueue()
+	defer attachments.close()
+	copied, h, err := (&snapshotter{fileCopier: files, dir: snap.dir(), level: r.Level, accept: r.skipIfLarge(s)}).snapshot(ctx, s.Group, attachments)
 	if errors.Is(err, errTooLarge) {
 		r.moves, r.behind = true, true // the skipped entries may have moved slots
 		return nil
@@ -293,7 +301,7 @@ func (r *round) addSnapshot(ctx context.Context, s *section) (err error) {
 	if err := files.survey(ctx); err != nil {
 		return err
 	}
-	if err := files.copyAll(ctx, snap.dir(), referenced); err != nil {
+	if err := files.copyAll(ctx, snap.dir(), attachments); err != nil {
 		return err
 	}
 	if snap.Names, err = files.writeNames(ctx, snap.dir()); err != nil {

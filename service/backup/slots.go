@@ -24,7 +24,9 @@ func (t *fullBackup) copyGroups(ctx context.Context, m *shard.Map, out *Manifest
 		added := max(len(m.Groups)-1-len(shown), 0)
 		shown, out.Groups = append(shown, make([]shard.SlotSet, added)...), append(out.Groups, make([]Group, added)...)
 		err := t.timetable(m).run(ctx, due, func(ctx context.Context, g shard.GroupID) error {
-			one, h, referenced, err := s.snapshot(ctx, g)
+			attachments := t.temp.newQueue()
+			defer attachments.close()
+			one, h, err := s.snapshot(ctx, g, attachments)
 			if err != nil {
 				return err
 			}
@@ -32,7 +34,7 @@ func (t *fullBackup) copyGroups(ctx context.Context, m *shard.Map, out *Manifest
 			if h != nil {
 				shown[g-1] = h.Shown()
 			}
-			return s.copyAll(ctx, t.dir, referenced)
+			return s.copyAll(ctx, t.dir, attachments)
 		})
 		if err != nil {
 			return nil, err

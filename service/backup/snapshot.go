@@ -30,19 +30,25 @@ type snapshotter struct {
 	added  sync.Map // names of the table objects that have been stored
 }
 
-// snapshot copies the state of a Raft group. It also returns the slot ownership and the attachments that are recorded in that state.
-func (s *snapshotter) snapshot(ctx context.Context, g shard.GroupID) (out Group, h *fsm.SlotOwnership, referenced []rows.File, err error) {
+// snapshot copies the state of a Raft group. It also returns the slot ownership that is recorded in that state, and queues the
+// attachments that the backup needs.
+func (s *snapshotter) snapshot(ctx context.Context, g shard.GroupID, attachments *fileQueue) (out Group, h *fsm.SlotOwnership, err error) {
 	var tables *tableCopier
 	if s.layout == LayoutTables {
 		if tables, err = s.newTableCopier(ctx, g); err != nil {
-			return out, nil, nil, err
+			return out, nil, err
 		}
+	}
+	queue := attachments.add
+	if s.o.WithoutFiles {
+		queue = func(rows.File) {}
 	}
 	what := fmt.Sprintf("Raft group %d", g)
 	err = s.retry(ctx, what, func() error {
 		for {
-			referenced, h = nil, nil
-			out, err = s.copyGroup(ctx, g, surveyRows(g, func(f rows.File) { referenced = append(referenced, f) }, &h), tables)
+			h = nil
+			attachments.clear()
+			out, err = s.copyGroup(ctx, g, surveyRows(g, queue, &h), tables)
 			pause := s.o.backoff.Max
 			switch {
 			case chat.CodeOf(err) == chat.Busy && s.streaming.Load() > 0: // the replicas may be serving other snapshots of this process for hours
@@ -63,7 +69,7 @@ func (s *snapshotter) snapshot(ctx context.Context, g shard.GroupID) (out Group,
 			out.TermNS = segment.TermNS
 		}
 	}
-	return out, h, referenced, err
+	return out, h, err
 }
 
 // copyGroup makes one attempt to copy the snapshot stream of a Raft group. It asks for rows if the argument `tables` is nil.
@@ -153,7 +159,7 @@ func (a *arrivingStream) begin(h store.Header) error {
 	}
 	to := io.Discard // the survey has passed the tables on
 	if !h.Tables {
-		to, a.parts.streamBytes = a.parts, h.Size
+		to, a.parts.partBytes = a.parts, partBytes(h.Size)
 	}
 	a.to, a.release = a.pace.writer(a.ctx, a.src, to), a.pace.require(h.Size, a.within)
 	a.meter.expect(a.group, h.Size)

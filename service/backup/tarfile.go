@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 	"io/fs"
+	"maps"
 	"os"
 	"path"
 	"path/filepath"
@@ -28,14 +29,16 @@ const (
 // appended, so it supports only full backups.
 type tarFile struct {
 	path string
+	temp *tempSpace
 
-	mu         sync.Mutex // guards the fields below
-	file       *os.File   // nil if the file does not exist yet
-	members    map[string]member
-	end        int64 // offset after the last complete member
-	began      int64 // value of the `end` field when the current backup started
-	corruption error // corruption found in the tar structure, outside the members' contents
-	broken     bool  // true if more members may follow the corruption
+	mu         sync.Mutex        // guards the fields below
+	file       *os.File          // nil if the file does not exist yet
+	members    map[string]member // except attachments
+	files      *fileIndex        // the attachments, tagged with their offsets; their modification times are not kept
+	end        int64             // offset after the last complete member
+	began      int64             // value of the `end` field when the current backup started
+	corruption error             // corruption found in the tar structure, outside the members' contents
+	broken     bool              // true if more members may follow the corruption
 }
 
 type member struct {
@@ -43,8 +46,53 @@ type member struct {
 	offset int64
 }
 
-func openTar(path string) (*tarFile, error) {
-	t := &tarFile{path: path}
+func (t *tarFile) addMember(m member) error {
+	if id, ok := parseFileID(m.name); ok {
+		return t.files.put(id, fileInfo{m.size, m.offset})
+	}
+	t.members[m.name] = m
+	return nil
+}
+
+func fileMember(name string, info fileInfo) member {
+	return member{object{name: name, size: info.size}, info.tag}
+}
+
+func (t *tarFile) findMember(name string) (m member, found bool, err error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if id, ok := parseFileID(name); ok {
+		info, found, err := t.files.get(id)
+		return fileMember(name, info), found, err
+	}
+	m, found = t.members[name]
+	return m, found, nil
+}
+
+// eachMember visits the members whose names begin with prefix. No attachment may be added while attachments are being visited.
+func (t *tarFile) eachMember(prefix string, visit func(member) error) error {
+	visitMatching := func(m member) error {
+		if !strings.HasPrefix(m.name, prefix) {
+			return nil
+		}
+		return visit(m)
+	}
+	t.mu.Lock()
+	others := slices.Collect(maps.Values(t.members))
+	t.mu.Unlock()
+	for _, m := range others {
+		if err := visitMatching(m); err != nil {
+			return err
+		}
+	}
+	if !strings.HasPrefix(filesDir, prefix) && !strings.HasPrefix(prefix, filesDir) {
+		return nil
+	}
+	return t.files.each(func(id fileID, info fileInfo) error { return visitMatching(fileMember(id.name(), info)) })
+}
+
+func openTar(path string, temp *tempSpace) (*tarFile, error) {
+	t := &tarFile{path: path, temp: temp, files: temp.newIndex()}
 	f, err := os.Open(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return t, nil
@@ -59,6 +107,7 @@ func openTar(path string) (*tarFile, error) {
 func (t *tarFile) index(f *os.File) error {
 	t.close()
 	t.file, t.members, t.end, t.corruption, t.broken = f, map[string]member{}, 0, nil, false
+	t.files = t.temp.newIndex()
 	info, err := f.Stat()
 	if err != nil {
 		return err
@@ -79,9 +128,10 @@ func (t *tarFile) index(f *os.File) error {
 		case err != nil:
 			return err
 		}
-		name := path.Clean(h.Name)
 		if h.Typeflag == tar.TypeReg {
-			t.members[name] = member{object{name: name, size: h.Size, modified: h.ModTime}, offset}
+			if err := t.addMember(member{object{name: path.Clean(h.Name), size: h.Size, modified: h.ModTime}, offset}); err != nil {
+				return err
+			}
 		}
 		t.end = offset + h.Size + -h.Size&(tarBlock-1)
 	}
@@ -92,7 +142,7 @@ func (t *tarFile) check() error {
 	if t.corruption != nil {
 		return t.corruption
 	}
-	for _, m := range t.members {
+	return t.eachMember("", func(m member) error {
 		var last [1]byte // last byte of the checksum field, which neither the checksum nor the tar reader checks
 		if _, err := t.file.ReadAt(last[:], m.offset-tarBlock+tarSumEnd-1); err != nil {
 			return err
@@ -107,8 +157,8 @@ func (t *tarFile) check() error {
 		if slices.ContainsFunc(padding, func(b byte) bool { return b != 0 }) {
 			return corruptf("the tar file is corrupt after %s", m.name)
 		}
-	}
-	return nil
+		return nil
+	})
 }
 
 // begin opens and locks the file for one backup.
@@ -157,6 +207,7 @@ func (t *tarFile) undo() error {
 func (t *tarFile) locate(name string) string { return strings.TrimSuffix(t.path+":"+name, ":") }
 
 func (t *tarFile) close() {
+	t.files.close()
 	if t.file != nil {
 		_ = t.file.Close() // all written data is already synced
 	}
@@ -196,28 +247,28 @@ func (d *tarDraft) commit(ctx context.Context) error {
 		return err
 	}
 	written, _ := to.Seek(0, io.SeekCurrent)
-	t.members[d.name] = member{object{name: d.name, size: d.size, modified: now}, t.end + header}
+	added := member{object{name: d.name, size: d.size, modified: now}, t.end + header}
 	t.end, t.corruption = t.end+written-tarTrailer, nil
-	return nil
+	return t.addMember(added)
 }
 
 func (t *tarFile) open(ctx context.Context, name string, offset, length int64) (io.ReadCloser, error) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	m, ok := t.members[name]
-	if !ok {
+	m, found, err := t.findMember(name)
+	if err != nil {
+		return nil, err
+	}
+	if !found {
 		return nil, &fs.PathError{Op: "open", Path: t.locate(name), Err: fs.ErrNotExist}
 	}
 	return io.NopCloser(io.NewSectionReader(t.file, m.offset+offset, max(0, min(length, m.size-offset)))), ctx.Err()
 }
 
 func (t *tarFile) stat(_ context.Context, name string) (*object, error) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if m, ok := t.members[name]; ok {
-		return &m.object, nil
+	m, found, err := t.findMember(name)
+	if !found {
+		return nil, err
 	}
-	return nil, nil
+	return &m.object, nil
 }
 
 func (t *tarFile) list(ctx context.Context, prefix string) ([]object, error) {
@@ -225,20 +276,7 @@ func (t *tarFile) list(ctx context.Context, prefix string) ([]object, error) {
 }
 
 func (t *tarFile) walk(_ context.Context, prefix string, visit func(object) error) error {
-	var found []object
-	t.mu.Lock()
-	for name, m := range t.members {
-		if strings.HasPrefix(name, prefix) {
-			found = append(found, m.object)
-		}
-	}
-	t.mu.Unlock()
-	for _, o := range found {
-		if err := visit(o); err != nil {
-			return err
-		}
-	}
-	return nil
+	return t.eachMember(prefix, func(m member) error { return visit(m.object) })
 }
 
 func (t *tarFile) findConfig(context.Context) (config *object, others bool, err error) {
