@@ -295,6 +295,7 @@ func TestPrune(t *testing.T) {
 	if err := s.put(t.Context(), fullDir+"20200101T000000Z/g0001/000000.part", nil); err != nil { // of a run that was killed
 		t.Fatal(err)
 	}
+	s.age(fullDir+"20200101T000000Z/", abandoned+time.Minute)
 	for _, name := range tree(t, filepath.Join(s.dest, filesDir)) { // the clock of files is coarse
 		os.Chtimes(filepath.Join(s.dest, filesDir, name), time.Time{}, time.Now().Add(-time.Minute))
 	}

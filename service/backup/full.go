@@ -245,6 +245,9 @@ func (t *fullBackup) fill(ctx context.Context, m *shard.Map, out *Manifest) erro
 	if err != nil {
 		return err
 	}
+	if err := t.awaitPruning(ctx); err != nil {
+		return err
+	}
 	files := t.newFileCopier(t.src, salt)
 	defer files.close()
 	files.within = t.timetable(m).each
@@ -256,11 +259,6 @@ func (t *fullBackup) fill(ctx context.Context, m *shard.Map, out *Manifest) erro
 		defer t.o.ShowProgress(files.meter)()
 	}
 	s := &snapshotter{fileCopier: files, dir: t.dir, level: m.Level, layout: out.Layout(), key: key}
-	if s.layout == LayoutTables {
-		if err := t.awaitPruning(ctx); err != nil {
-			return err
-		}
-	}
 	if m, err = t.copyGroups(ctx, m, out, s); err != nil {
 		return err
 	}

@@ -1,7 +1,9 @@
 package backup
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -25,11 +27,18 @@ type pruner struct {
 	*Catalog   // the backups that are kept
 	out        Pruned
 	referenced map[string]bool // attachments, tables and snapshot directories that are still referenced
+
+	destinationNow time.Time            // the time of the destination's clock when the run began
+	snapshotTimes  map[string]time.Time // modification times of the snapshots' objects; nil until they have been listed
+
+	// damage is the first reason why the references of a kept backup are unknown. Whatever that backup might reference must stay, because
+	// it may yet be repaired.
+	damage error
 }
 
 // Prune removes the backups that are not needed to restore any time within the retention period `keep`. If `keep` is 0, it keeps all
-// backups. It then removes the attachments and tables that no backup references. None are removed if a backup cannot be read or is still in
-// progress; in the second case, the error has the code `busy`.
+// backups. It then removes the attachments, tables and snapshots that no backup references. None are removed while a backup is in
+// progress, in which case the error has the code `busy`, or while a damaged backup might reference them.
 func (p *Repository) Prune(ctx context.Context, keep time.Duration) (Pruned, error) {
 	if err := p.Prunable(); err != nil {
 		return Pruned{}, err
@@ -41,7 +50,8 @@ func (p *Repository) Prune(ctx context.Context, keep time.Duration) (Pruned, err
 	r := &pruner{Repository: p, referenced: map[string]bool{}}
 	err = r.run(ctx, l, keep)
 	if isCorruption(err) {
-		err = chat.Plain(opPrune, chat.Corrupt, "not everything was pruned, because "+err.Error()+": run chatnode backup verify for details", err)
+		err = chat.Plain(opPrune, chat.Corrupt, fmt.Sprintf("not everything was pruned, because %v; what that backup might reference is kept "+
+			"until it has left the --keep period: run chatnode backup verify for details", err), err)
 	}
 	return r.out, p.explain(opPrune, err)
 }
@@ -55,6 +65,7 @@ func (p *Repository) Prunable() error {
 }
 
 func (r *pruner) run(ctx context.Context, l repoConfig, keep time.Duration) error {
+	r.destinationNow = r.destinationTime(ctx) // before the listings, so that no object seems older than it is
 	files, err := r.objects.list(ctx, filesDir) // list these first: later files may belong to a backup that is not visible yet
 	if err != nil {
 		return err
@@ -68,38 +79,62 @@ func (r *pruner) run(ctx context.Context, l repoConfig, keep time.Duration) erro
 	if r.Catalog, err = r.catalog(ctx, l); err != nil {
 		return err
 	}
+	r.destinationNow = latest(r.destinationNow, r.latestWrite()) // a full destination cannot tell its time, but must be pruned
 	if keep > 0 {
-		if err := r.removeBackups(ctx, r.windowStart(r.now(), keep)); err != nil {
+		if err := r.removeBackups(ctx, keep); err != nil {
 			return err
 		}
 	}
-	if err := r.findReferencedByFulls(ctx); err != nil {
+	err = r.removeUnreferenced(ctx, tables, files)
+	if err == nil && r.damage != nil {
+		err = r.unlessPruned(ctx, r.damage)
+	}
+	return cmp.Or(r.removeMarkers(ctx), err)
+}
+
+// removeUnreferenced removes each kind of shared object, provided that all references to that kind are known.
+func (r *pruner) removeUnreferenced(ctx context.Context, tables, files []object) error {
+	if err := r.findReferencedByManifests(); err != nil {
 		return err
 	}
-	if err := r.removeTables(ctx, tables); err != nil {
-		return err
+	if r.damage == nil {
+		if err := r.removeTables(ctx, tables); err != nil {
+			return err
+		}
 	}
-	if err := r.findReferencedByIncrements(ctx); err != nil {
+	allRead, err := r.findReferencedByIncrements(ctx)
+	if err != nil || !allRead {
 		return err
 	}
 	if err := r.removeSnapshots(ctx); err != nil {
 		return err
 	}
-	settled := r.settled()
-	for some := range slices.Chunk(slices.DeleteFunc(files, func(o object) bool { return r.referenced[o.name] || !o.modified.Before(settled) }), 256) {
-		if err := r.unchanged(ctx); err != nil {
-			return err
-		}
-		if err := r.drop(ctx, some); err != nil {
-			return err
-		}
-		r.out.Files += int64(len(some))
+	if err := r.findFilesOfFulls(ctx); err != nil || r.damage != nil {
+		return err
 	}
+	return r.removeFiles(ctx, files)
+}
+
+// noteDamage records a corruption error in the field `damage`. It returns any other error.
+func (r *pruner) noteDamage(err error) error {
+	if !isCorruption(err) {
+		return err
+	}
+	r.damage = cmp.Or(r.damage, err)
 	return nil
 }
 
+// unlessPruned returns the damage, unless it may only be the work of another pruning.
+func (r *pruner) unlessPruned(ctx context.Context, damage error) error {
+	shrunk, err := r.hasShrunk(ctx, r.Catalog)
+	if err == nil && shrunk {
+		return newError(opPrune, chat.Busy, "another command is pruning %s: prune again when it has finished", r.Repository)
+	}
+	return cmp.Or(err, damage)
+}
+
 func (r *pruner) isAbandoned(objects []object) bool {
-	return !slices.ContainsFunc(objects, func(o object) bool { return r.now().Sub(o.modified) < abandoned })
+	return r.destinationNow.Sub(lastWrite(objects)) >= abandoned
 }
 
 // hasCrashed reports whether a backup without a manifest has stopped for good. If a later backup has completed, it has probably resumed this
@@ -109,20 +144,13 @@ func (r *pruner) hasCrashed(f *Full) bool {
 	resumed := func(later *Full) bool {
 		return later.Complete() && later.Layout() == LayoutTables && later.Name > f.Name && !lastWrite(later.objects).Before(last)
 	}
-	return r.isAbandoned(f.objects) || r.now().Sub(last) >= superseded && slices.ContainsFunc(r.Fulls, resumed)
+	return r.isAbandoned(f.objects) || r.destinationNow.Sub(last) >= superseded && slices.ContainsFunc(r.Fulls, resumed)
 }
 
-func lastWrite(objects []object) (t time.Time) {
-	for _, o := range objects {
-		if o.modified.After(t) {
-			t = o.modified
-		}
-	}
-	return t
-}
-
-// removeBackups keeps the latest complete full backup from before the given time, and all later backups. It removes the rest.
-func (r *pruner) removeBackups(ctx context.Context, from time.Time) error {
+// removeBackups keeps the latest complete full backup from before the retention period, and all later backups. It removes the rest.
+func (r *pruner) removeBackups(ctx context.Context, keep time.Duration) error {
+	now := r.clusterTime()
+	from := r.windowStart(now, keep)
 	var oldest *Full
 	for _, f := range r.Fulls {
 		if f.Complete() && (oldest == nil || !f.Ended.After(from)) {
@@ -141,8 +169,18 @@ func (r *pruner) removeBackups(ctx context.Context, from time.Time) error {
 	if err != nil {
 		return err
 	}
+	// Without a complete backup from before the period, its beginning depends on damaged ones. They may be repaired, and a restore can take
+	// from one what another lacks.
+	if earliest := r.Fulls[slices.IndexFunc(r.Fulls, hasManifest)]; oldest.Ended.After(from) && earliest.Fault != nil {
+		if earliest.Time().Before(from) {
+			r.o.Note(fmt.Sprintf("warning: old backups are kept until an intact one has left the --keep period, because %s is damaged: %v",
+				earliest.Name, earliest.Fault))
+		}
+		oldest, first = earliest, 0
+	}
 	// Backups with future times were taken during or after a clock jump, and would otherwise be kept until those times.
-	future := func(t time.Time) bool { return !oldest.Ended.After(from) && t.After(r.now().Add(abandoned)) }
+	coversStart := oldest.Complete() && !oldest.Ended.After(from)
+	future := func(t time.Time) bool { return coversStart && t.After(now.Add(abandoned)) }
 	for ; first < len(r.Increments) && future(r.Increments[first].Time); first++ {
 		if h, err := r.readHeader(ctx, r.config, r.Increments[first]); err != nil || h.extends(oldest) { // findReferencedByIncrements reports the error
 			break
@@ -173,24 +211,21 @@ func (r *pruner) removeBackups(ctx context.Context, from time.Time) error {
 	return r.drop(ctx, old)
 }
 
-func (r *pruner) add(names []string, err error) error {
-	for _, name := range names {
-		r.referenced[name] = true
-	}
-	return err
+func hasManifest(f *Full) bool { return !f.Interrupted }
+
+func (r *pruner) reference(name string) error {
+	r.referenced[name] = true
+	return nil
 }
 
-func (r *pruner) findReferencedByFulls(ctx context.Context) error {
+func (r *pruner) findReferencedByManifests() error {
 	for _, f := range r.Fulls {
-		switch {
-		case f.Interrupted && !r.hasCrashed(f):
+		if f.Interrupted && !r.hasCrashed(f) {
 			return newError(opPrune, chat.Busy,
 				"attachments and tables were not pruned, because the backup %s is in progress or was interrupted: wait for it to finish, or remove it", f.Path)
-		case f.Fault != nil && !f.lacksTables:
-			return corruptf("the backup %s is incomplete or corrupt: %v", f.Path, f.Fault)
 		}
-		if err := r.add(r.readNames(ctx, f.dir(), f.Names)); err != nil {
-			return err
+		if isReadable := f.Cluster == r.config.Cluster && f.Format <= Format; hasManifest(f) && !isReadable {
+			_ = r.noteDamage(corruptf("the backup %s is incomplete or corrupt: %v", f.Path, f.Fault))
 		}
 		for _, table := range f.tables() {
 			r.referenced[table.name] = true
@@ -199,19 +234,38 @@ func (r *pruner) findReferencedByFulls(ctx context.Context) error {
 	return nil
 }
 
-func (r *pruner) findReferencedByIncrements(ctx context.Context) error {
-	return r.eachHeader(ctx, r.config, r.Increments, func(_ Increment, h *header, err error) error {
-		if err != nil {
+func (r *pruner) findFilesOfFulls(ctx context.Context) error {
+	for _, f := range r.Fulls {
+		if err := r.noteDamage(r.eachName(ctx, f.dir(), f.Names, r.reference)); err != nil {
 			return err
 		}
+	}
+	return nil
+}
+
+// findReferencedByIncrements reports whether it could read all headers, and therefore knows which snapshots are in use.
+func (r *pruner) findReferencedByIncrements(ctx context.Context) (allRead bool, err error) {
+	allRead = true
+	err = r.eachHeader(ctx, r.config, r.Increments, func(_ Increment, h *header, err error) error {
+		if err != nil {
+			allRead = false
+			return r.noteDamage(err)
+		}
+		for _, name := range h.Names {
+			r.referenced[name] = true
+		}
 		for _, s := range h.Groups {
-			if snap := s.Snapshot; snap != nil && err == nil {
-				r.referenced[snap.Dir] = true
-				err = r.add(r.readNames(ctx, snap.dir(), snap.Names))
+			if s.Snapshot == nil {
+				continue
+			}
+			r.referenced[s.Snapshot.Dir] = true
+			if err := r.noteDamage(r.eachName(ctx, s.Snapshot.dir(), s.Snapshot.Names, r.reference)); err != nil {
+				return err
 			}
 		}
-		return r.add(h.Names, err)
+		return nil
 	})
+	return allRead, err
 }
 
 // removeSnapshots removes the snapshots that no incremental backup references. A snapshot in progress is not referenced yet and may depend
@@ -221,8 +275,10 @@ func (r *pruner) removeSnapshots(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	r.snapshotTimes = make(map[string]time.Time, len(list))
 	unreferenced := map[string][]object{}
 	for _, o := range list {
+		r.snapshotTimes[o.name] = o.modified
 		if dir, _, _ := strings.Cut(o.name[len(snapshotsDir):], "/"); !r.referenced[dir] {
 			unreferenced[dir] = append(unreferenced[dir], o)
 		}
@@ -233,43 +289,83 @@ func (r *pruner) removeSnapshots(ctx context.Context) error {
 		if err != nil {
 			continue // not created by chatnode
 		}
-		passed := len(r.Increments) > 0 && began.Add(time.Second).Before(r.Increments[0].Time) &&
-			slices.ContainsFunc(r.Fulls, func(f *Full) bool { return f.Complete() && f.Ended.After(began) }) // otherwise it may be [held]
-		if !passed && !r.isAbandoned(unreferenced[dir]) {
+		if !r.isPassed(began, unreferenced[dir]) && !r.isAbandoned(unreferenced[dir]) {
 			return newError(opPrune, chat.Busy, "attachments were not pruned, because %s is in progress or was interrupted", r.objects.locate(snapshotsDir+dir))
 		}
-		if err := r.drop(ctx, unreferenced[dir]); err != nil {
+		for some := range slices.Chunk(unreferenced[dir], objectsPerLease) {
+			if err := r.dropWithLease(ctx, some); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// isPassed reports whether a snapshot is older than all kept incremental backups, by the clocks of both the cluster and the destination.
+func (r *pruner) isPassed(began time.Time, snapshot []object) bool {
+	if len(r.Increments) == 0 {
+		return false
+	}
+	first := r.Increments[0]
+	isOlder := began.Add(time.Second).Before(first.Time) && !lastWrite(snapshot).After(first.modified)
+	return isOlder && slices.ContainsFunc(r.Fulls, func(f *Full) bool { return f.Complete() && f.Ended.After(began) }) // otherwise it may be [held]
+}
+
+// removeFiles removes the listed attachments that no kept backup references.
+func (r *pruner) removeFiles(ctx context.Context, files []object) error {
+	settled := r.settled()
+	files = slices.DeleteFunc(files, func(o object) bool { return r.referenced[o.name] || !o.modified.Before(settled) })
+	for some := range slices.Chunk(files, objectsPerLease) {
+		if err := r.underLease(ctx, func(ctx context.Context) error { return r.dropFiles(ctx, some) }); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
+// dropFiles removes attachments, except those that an incremental backup has stored again since they were listed.
+func (r *pruner) dropFiles(ctx context.Context, list []object) error {
+	return inOrder(ctx, objectsInFlight, list, func(ctx context.Context, listed object) (removed bool, err error) {
+		now, err := r.objects.stat(ctx, listed.name)
+		if err != nil || now == nil || now.modified.After(listed.modified) {
+			return false, err
+		}
+		return true, r.objects.remove(ctx, listed.name)
+	}, func(o object, removed bool, err error) error {
+		if removed && err == nil {
+			r.out.Files++
+			r.out.Bytes += o.size
+		}
+		return err
+	})
+}
+
+// removeMarkers removes the damage markers whose objects are gone. Those of tables go together with their tables.
+func (r *pruner) removeMarkers(ctx context.Context) error {
+	markers, err := r.objects.list(ctx, damagedDir)
+	if err != nil {
+		return err
+	}
+	return inOrder(ctx, objectsInFlight, markers, func(ctx context.Context, marker object) (struct{}, error) {
+		name, _ := markedBy(marker.name)
+		o, err := r.objects.stat(ctx, name)
+		if err == nil && o == nil {
+			err = r.objects.remove(ctx, marker.name)
+		}
+		return struct{}{}, err
+	}, func(_ object, _ struct{}, err error) error { return err })
+}
+
 // settled returns a cutoff time for pruning, measured by the clock of the backup destination. Attachments written after the cutoff may
 // belong to an incremental backup that is still in progress.
 func (r *pruner) settled() (t time.Time) {
 	for _, f := range r.Fulls {
-		if last := lastWrite(f.objects); last.After(t) {
-			t = last
-		}
+		t = latest(t, lastWrite(f.objects))
 	}
 	if n := len(r.Increments); n > 0 && t.Sub(r.Increments[n-1].modified) < abandoned {
 		return r.Increments[n-1].modified
 	}
 	return t
-}
-
-// unchanged fails if the set of full backups has changed, or one that seemed to have crashed has written again. It may need an attachment
-// or table that pruning was about to remove as unused.
-func (r *pruner) unchanged(ctx context.Context) error {
-	now, err := r.listFulls(ctx)
-	same := func(now, was *Full) bool {
-		return now.Name == was.Name && (!was.Interrupted || lastWrite(now.objects).Equal(lastWrite(was.objects)))
-	}
-	if err == nil && !slices.EqualFunc(now, r.Fulls, same) {
-		err = newError(opPrune, chat.Busy, "the backups in %s changed during pruning: prune again when no backup is running", r.Repository)
-	}
-	return err
 }
 
 func (r *pruner) drop(ctx context.Context, list []object) error {

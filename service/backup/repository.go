@@ -79,17 +79,21 @@ type Repository struct {
 	spare   chan *partBuffer // reusable buffers: each stream fills one while the other is stored
 
 	streaming atomic.Int64 // snapshots that nodes are sending
+
+	usesLocalClock bool // false once [Repository.UseClock] has supplied the cluster's
 }
 
 // Open opens a repository in a directory, in a file whose name ends in .tar, or at an s3:// URL. The destination need not exist yet.
 func Open(dest string, o Options) (p *Repository, err error) {
 	o.Note, o.backoff = serial(o.Note), cmp.Or(o.backoff, backoff.Policy{Min: 250 * time.Millisecond, Max: 5 * time.Second})
-	if o.now == nil {
+	usesLocalClock := o.now == nil
+	if usesLocalClock {
 		o.now = time.Now
 	}
 	o.streams, o.bridgeBytes = cmp.Or(o.streams, defaultStreams()), cmp.Or(o.bridgeBytes, bridgeBytesMax)
 	p = &Repository{o: o, pace: newPacer(o.Rate, o.AdaptRate), stream: make(chan struct{}, o.streams), spare: make(chan *partBuffer, 2*o.streams)}
 	p.temp = &tempSpace{batchFiles: cmp.Or(o.batchFiles, defaultBatchFiles), note: o.Note}
+	p.usesLocalClock = usesLocalClock
 	info, absent := os.Stat(dest)
 	switch scheme, _, isURL := strings.Cut(dest, "://"); {
 	case isURL && scheme == "s3":
@@ -122,7 +126,7 @@ func (p *Repository) String() string { return p.objects.locate("") }
 
 // UseClock replaces the local clock with the cluster's, so that backups have the right times even if this machine does not.
 // Call it before taking a backup.
-func (p *Repository) UseClock(now func() time.Time) { p.o.now = now }
+func (p *Repository) UseClock(now func() time.Time) { p.o.now, p.usesLocalClock = now, false }
 
 func (p *Repository) now() time.Time { return p.o.now().UTC().Truncate(time.Millisecond) }
 

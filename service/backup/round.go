@@ -63,6 +63,12 @@ func (f *follower) round(ctx context.Context) (*round, error) {
 		return nil, err
 	}
 	pending, err := r.copyUploads(ctx)
+	if err == nil {
+		err = r.secure(ctx)
+	}
+	if errors.Is(err, errPrunedMeanwhile) && r.released {
+		clear(f.held)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -297,6 +303,9 @@ func (r *round) addSnapshot(ctx context.Context, s *section) (err error) {
 	}
 	if err != nil {
 		return err
+	}
+	if err := r.awaitPruning(ctx); err != nil { // the stored parts stop any later pruning from removing attachments
+		return fromDestination(err)
 	}
 	if err := files.survey(ctx); err != nil {
 		return err

@@ -198,6 +198,7 @@ func TestPruneRemovesWhatAKilledBackupLeft(t *testing.T) {
 	}
 	check(t, s.put(t.Context(), fullDir+nextStamp(s.now(), must(s.List(t.Context())).Fulls[0].Name)+"/"+markerPrefix+"x", nil))
 	s.pass(2 * superseded)
+	s.age("", 2*superseded)
 	_, err := s.Prune(t.Context(), 0)
 	wantError(t, err, chat.Busy, "in progress")
 	s.full()

@@ -1,0 +1,218 @@
+package backup
+
+import (
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/shard"
+)
+
+const decades = 30 * 365 * 24 * time.Hour
+
+var skews = map[string]time.Duration{"far ahead": decades, "ahead": 4 * time.Hour, "equal": 0, "behind": -4 * time.Hour, "far behind": -decades}
+
+// leftovers are objects of a backup that is either running or has crashed. Only their age tells which.
+var leftovers = map[string]string{
+	"full backup": fullDir + "19800101T000000Z/" + markerPrefix + "x",
+	"snapshot":    snapshotsDir + "19800101T000000Z-x/g0001/000000.part",
+	"increment":   logDir + "19800101/x" + draftSuffix,
+	"table":       tableDir(1, nil) + "x",
+}
+
+func (s *scene) exists(name string) bool { return must(s.objects.stat(s.t.Context(), name)) != nil }
+
+// The clocks of the backup and its destination differ. Pruning must spare what was just written, and remove it once it is abandoned.
+func TestPruneMeasuresAgeWithTheDestinationsClock(t *testing.T) {
+	t.Parallel()
+	for clock, skew := range skews {
+		s := newScene(t, 1, t.TempDir(), Options{})
+		s.pass(skew)
+		s.full()
+		s.increment()
+		for kind, name := range leftovers {
+			s.age("", time.Minute)
+			check(t, s.put(t.Context(), name, nil))
+			if _, err := s.Prune(t.Context(), time.Hour); !s.exists(name) {
+				t.Errorf("with a clock that is %s, pruning removed a running %s: %v", clock, kind, err)
+			}
+			s.age("", abandoned+time.Minute)
+			if _, err := s.Prune(t.Context(), time.Hour); err != nil || s.exists(name) {
+				t.Errorf("with a clock that is %s, pruning left an abandoned %s: %v", clock, kind, err)
+			}
+		}
+	}
+}
+
+// A backup finds the lease of a pruning. It waits for a recent one and ignores an old one, whatever its own clock says.
+func TestLeaseIsMeasuredWithTheDestinationsClock(t *testing.T) {
+	t.Parallel()
+	for clock, skew := range skews {
+		for age, wantWait := range map[time.Duration]bool{0: true, time.Hour: false} {
+			s := &scene{t: t, Repository: open(t, t.TempDir(), Options{now: func() time.Time { return time.Now().Add(skew) }})}
+			check(t, s.put(t.Context(), leasesDir+"x", nil))
+			s.age(leasesDir, age)
+			waited := false
+			s.objects = hooked{s.objects, func(op, name string) error {
+				if op == "stat" && name == leasesDir+"x" {
+					waited = true
+					return os.Remove(s.objects.locate(name))
+				}
+				return nil
+			}}
+			if err := s.awaitPruning(t.Context()); err != nil || waited != wantWait {
+				t.Errorf("with a clock that is %s and a lease of age %v: waited=%v, %v", clock, age, waited, err)
+			}
+		}
+	}
+}
+
+// The prune command runs on a machine whose clock is a day ahead of both the cluster and the destination.
+func TestPruneDoesNotShortenTheWindowByItsOwnClock(t *testing.T) {
+	t.Parallel()
+	s := newScene(t, 1, t.TempDir(), Options{})
+	s.pass(-24 * time.Hour)
+	for range 3 {
+		s.pass(time.Hour)
+		s.age("", time.Hour)
+		s.full()
+	}
+	s.age("", 21*time.Hour) // the destination now agrees with the cluster
+	p := open(t, s.dest, Options{})
+	p.o.now = func() time.Time { return time.Now().Add(24 * time.Hour) }
+	if got := must(p.Prune(t.Context(), 21*time.Hour+30*time.Minute)); got.Backups != 1 {
+		t.Errorf("pruning removed %d backups, want 1", got.Backups)
+	}
+}
+
+// The destination's clock jumps while an incremental backup copies a snapshot, so pruning does take the snapshot for abandoned.
+func TestIncrementDoesNotReferenceAPrunedSnapshot(t *testing.T) {
+	t.Parallel()
+	s := newScene(t, 2, t.TempDir(), Options{})
+	s.full()
+	s.talk("in the snapshots")
+	s.CutLog(1)
+	s.CutLog(2)
+	s.Wrap = func(g shard.GroupID, to io.Writer) (io.Writer, error) {
+		if g == 2 {
+			s.Wrap = nil
+			s.age(snapshotsDir, 2*abandoned)
+			if must(s.Prune(t.Context(), 0)).Bytes == 0 {
+				t.Error("the snapshot was not pruned")
+			}
+		}
+		return to, nil
+	}
+	s.increment()
+	s.wantRestored(newest, s.content(s.State))
+	s.wantIntact()
+}
+
+// A user shares a file again while pruning is about to remove the unused copy of the same content.
+func TestPruneSparesAnAttachmentThatIsStoredAgain(t *testing.T) {
+	t.Parallel()
+	s := newScene(t, 1, t.TempDir(), Options{Layout: LayoutRows})
+	seq := s.share("twice")
+	first := s.full()
+	s.accept(redact(s.convs[0], "bob", seq))
+	s.age("", time.Minute)
+	s.full()
+	check(t, os.RemoveAll(first.Path))
+	pruning := open(t, s.dest, Options{})
+	pruning.objects = hooked{pruning.objects, func(op, name string) error {
+		if op == "create" && strings.HasPrefix(name, leasesDir) {
+			s.share("twice")
+			s.increment()
+		}
+		return nil
+	}}
+	if got := must(pruning.Prune(t.Context(), 0)); got.Files != 1 {
+		t.Errorf("pruning removed %d files, want only the first preview", got.Files)
+	}
+	s.wantIntact()
+}
+
+// One object is damaged. Pruning keeps what its backup needs, so that a repair succeeds, and goes on once that backup has expired.
+func TestPruneWithOneDamagedObject(t *testing.T) {
+	t.Parallel()
+	for kind, isVictim := range map[string]func(name string) bool{
+		"manifest":            func(name string) bool { return strings.Contains(name, "/manifest.") },
+		"names of a backup":   func(name string) bool { return strings.HasPrefix(name, fullDir) && strings.Contains(name, "/names/") },
+		"part":                func(name string) bool { return strings.HasPrefix(name, fullDir) && strings.Contains(name, "/g0001/") },
+		"increment":           func(name string) bool { return strings.HasPrefix(name, logDir) },
+		"names of a snapshot": func(name string) bool { return strings.HasPrefix(name, snapshotsDir) && strings.Contains(name, "/names/") },
+	} {
+		t.Run(kind, func(t *testing.T) {
+			t.Parallel()
+			s := newScene(t, 1, t.TempDir(), Options{})
+			shareUntil := func(content string, backUp func()) {
+				seq := s.share(content)
+				backUp()
+				s.accept(redact(s.convs[0], "bob", seq))
+			}
+			shareUntil("in a full backup", func() { s.full() })
+			shareUntil("in a snapshot", func() { s.CutLog(1); s.increment() })
+			shareUntil("in the log", func() { s.increment() })
+			intact := map[string][]byte{}
+			for _, name := range tree(t, s.dest) {
+				if isVictim(name) {
+					intact[name] = must(os.ReadFile(s.objects.locate(name)))
+				}
+			}
+			damage := func() {
+				for name := range intact {
+					check(t, s.put(t.Context(), name, []byte("damaged")))
+					s.markDamaged(t.Context(), name)
+				}
+			}
+			damage()
+			s.pass(2 * time.Hour)
+			s.age("", 2*abandoned)
+			s.full()
+			if _, err := s.Prune(t.Context(), time.Hour); err != nil && chat.CodeOf(err) != chat.Corrupt {
+				t.Fatal(err)
+			}
+			for name, content := range intact {
+				check(t, s.put(t.Context(), name, content))
+			}
+			if v := s.wantIntact(); v.Backups != 2 || v.Increments != 2 || v.Files != 6 {
+				t.Errorf("after the repair, the destination has %+v", v)
+			}
+
+			damage()
+			s.talk("later")
+			s.increment()
+			s.pass(2 * time.Hour)
+			must(s.Prune(t.Context(), time.Hour))
+			for _, dir := range []string{damagedDir, snapshotsDir} {
+				if left := tree(t, filepath.Join(s.dest, dir)); len(left) > 0 {
+					t.Errorf("after the damaged backup has expired, %s has %q", dir, left)
+				}
+			}
+			if v := s.wantIntact(); v.Backups != 1 {
+				t.Errorf("%d backups are left, want 1", v.Backups)
+			}
+		})
+	}
+}
+
+// The backup that would cover the beginning of the retention period is broken, so a restore needs the one before it and its increments.
+func TestBrokenBackupDoesNotCoverTheWindow(t *testing.T) {
+	t.Parallel()
+	s := newScene(t, 1, t.TempDir(), Options{Layout: LayoutRows})
+	var fulls []*Full
+	for range 4 {
+		s.pass(time.Hour)
+		fulls = append(fulls, s.full())
+		s.talk("hello")
+		s.increment()
+	}
+	check(t, s.objects.remove(t.Context(), fulls[2].dir()+fulls[2].Groups[0].Parts[0].Name))
+	if got := must(s.Prune(t.Context(), 30*time.Minute)); got.Backups != 1 || got.Increments != 1 {
+		t.Errorf("pruning removed %+v, want only the first backup and its increment", got)
+	}
+}
