@@ -58,11 +58,8 @@ func (b *builder) open(ctx context.Context) (err error) {
 	if b.files, err = files.Open(b.o.filesRoot(), files.Options{Disk: b.o.Disk}); err != nil {
 		return err
 	}
-	// The steps rely on the journals and attachments that a killed process has left, so those must survive a power cut from now on.
+	// The steps rely on the journals that a killed process has left, so those must survive a power cut from now on.
 	if err := disk.SyncDir(b.o.Disk, b.work); err != nil {
-		return err
-	}
-	if err := b.files.Sync(); err != nil {
 		return err
 	}
 	if b.reserve, err = store.NewReserve(store.ReserveConfig{Dir: b.dir.Path(), Logger: b.o.Logger, Free: b.o.Free}); err != nil {

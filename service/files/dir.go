@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -52,6 +53,7 @@ type Dir struct {
 	uploads map[Key]*upload
 	unsent  map[chat.UserID]unsent
 	slots   map[uint16]bool // the slots whose directories are known to be synced to disk
+	pending map[Name]bool   // copies that have their final name, which is not durable yet; they count as absent
 }
 
 type unsent struct {
@@ -69,13 +71,20 @@ type upload struct {
 	writer  *part
 }
 
-// Open opens the attachment directory at root and removes files that a crash left incomplete.
+// Open opens the attachment directory at root and removes files that a crash left incomplete. It makes the others durable, because a
+// killed process may have left them only in the page cache (invariant F6). That takes one sync for each slot and each unsent upload.
 func Open(root string, opts Options) (*Dir, error) {
-	d := &Dir{disk: cmp.Or(opts.Disk, disk.OS), root: root, opts: opts, uploads: map[Key]*upload{}, unsent: map[chat.UserID]unsent{}, slots: map[uint16]bool{}}
+	d := &Dir{
+		disk: cmp.Or(opts.Disk, disk.OS), root: root, opts: opts,
+		uploads: map[Key]*upload{}, unsent: map[chat.UserID]unsent{}, slots: map[uint16]bool{}, pending: map[Name]bool{},
+	}
 	d.buffered.Store(opts.Buffered)
 	slots, err := d.Slots()
 	for _, slot := range slots {
 		err = cmp.Or(err, d.load(slot))
+	}
+	if err == nil && len(slots) > 0 {
+		err = disk.SyncDir(d.disk, root)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("cannot open the attachment directory: %w", err)
@@ -112,6 +121,13 @@ func ignoreAbsent(err error) error {
 func (d *Dir) load(slot uint16) error {
 	dir := filepath.Join(d.root, slotName(slot))
 	names, err := d.list(dir)
+	if len(names) > 0 && err == nil {
+		// Sync before cleaning up: the state file of an adopted upload must not disappear before the rename of its data is durable.
+		err = disk.SyncDir(d.disk, dir)
+	}
+	if err != nil {
+		return err
+	}
 	for _, name := range names {
 		switch filepath.Ext(name) {
 		case tempSuffix:
@@ -136,6 +152,11 @@ func (d *Dir) loadUpload(key Key) error {
 	if !ok || errPart != nil || r.Key != key || info.Size() < r.Checkpoint.Offset {
 		return d.removeUploadFiles(key)
 	}
+	// The bytes that the state covers are durable, but the state may not be. It may have finished the upload, or replaced a checkpoint
+	// whose bytes are about to be overwritten.
+	if err := d.syncFile(d.uploadPath(key, stateSuffix)); err != nil {
+		return err
+	}
 	if !r.Done && r.Length >= directBytesMin {
 		// Release the space that was preallocated before a crash or by an earlier version. On failure, it is released with the upload.
 		path := d.uploadPath(key, partSuffix)
@@ -146,6 +167,15 @@ func (d *Dir) loadUpload(key Key) error {
 	d.uploads[key] = &upload{State: r, touched: info.ModTime(), claimed: r.Done}
 	d.count(&r.Upload, +1)
 	return nil
+}
+
+func (d *Dir) syncFile(path string) error {
+	f, err := d.disk.OpenFile(path, os.O_WRONLY, 0)
+	if err != nil {
+		return err
+	}
+	err = syncData(f)
+	return errors.Join(err, f.Close())
 }
 
 func (d *Dir) uploadPath(key Key, suffix string) string {
@@ -323,18 +353,4 @@ func diskError(err error) error {
 		return chat.E(opUpload, chat.DiskFull, "the server does not have enough disk space for this file; text messages can still be sent", err)
 	}
 	return chat.E(opUpload, chat.Internal, "", err)
-}
-
-// Sync makes the names of all stored files durable. A process that was killed in [Dir.Put] may have left one that is not.
-func (d *Dir) Sync() error {
-	slots, err := d.Slots()
-	if err != nil || len(slots) == 0 {
-		return err
-	}
-	for _, slot := range slots {
-		if err := disk.SyncDir(d.disk, filepath.Join(d.root, slotName(slot))); err != nil {
-			return err
-		}
-	}
-	return disk.SyncDir(d.disk, d.root)
 }

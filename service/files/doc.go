@@ -17,4 +17,5 @@
 //	F3  An upload has only one writer at a time. A new writer replaces the previous one.
 //	F4  A stored copy gets its final name only if its size and hash match the attachment's row.
 //	F5  An upload occupies at most twice the bytes that were received for it, whatever length it declares.
+//	F6  A stored copy or finished upload is reported only once it is durable, even if a killed process has left it.
 package files

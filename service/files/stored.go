@@ -60,7 +60,7 @@ func (d *Dir) open(c Copy, end int64) (disk.File, error) {
 	if err != nil {
 		return nil, err
 	}
-	if info, err := f.Stat(); err != nil || info.Size() != c.Size {
+	if info, err := f.Stat(); err != nil || info.Size() != c.Size || d.isPending(c.Name()) {
 		f.Close()
 		return nil, cmp.Or(err, fs.ErrNotExist)
 	}
@@ -87,7 +87,7 @@ func (d *Dir) Adopt(c Copy) (has bool, err error) {
 		}
 	}
 	info, err := d.disk.Stat(d.storedPath(c.Name()))
-	return err == nil && info.Size() == c.Size, ignoreAbsent(err)
+	return err == nil && info.Size() == c.Size && !d.isPending(c.Name()), ignoreAbsent(err)
 }
 
 // putSyncBytes limits the unsynced data of a copy that is being stored. Flushing more would delay the syncs of the Raft log.
@@ -112,16 +112,39 @@ func (d *Dir) Put(c Copy, r io.Reader) (err error) {
 	if err = cmp.Or(err, f.Close()); err == nil && !c.Preview && chat.Hash(h.Sum(nil)) != c.Sum {
 		err = errCorrupt()
 	}
-	if err == nil {
-		err = d.disk.Rename(f.Name(), d.storedPath(c.Name()))
-	}
 	if err != nil {
 		return diskError(errors.Join(err, d.disk.Remove(f.Name())))
 	}
-	if err := disk.SyncDir(d.disk, dir); err != nil { // keep the upload until the copy that replaces it is durable
+	if err := d.publish(f.Name(), c.Name()); err != nil { // keep the upload until the copy that replaces it is durable
 		return diskError(err)
 	}
 	return diskError(d.Drop(c.Key))
+}
+
+// publish durably renames a temporary file to the name of a copy. If that fails, it removes the file, so that the copy is fetched again.
+func (d *Dir) publish(temp string, n Name) error {
+	d.mu.Lock()
+	d.pending[n] = true
+	d.mu.Unlock()
+	defer func() {
+		d.mu.Lock()
+		defer d.mu.Unlock()
+		delete(d.pending, n)
+	}()
+	path := d.storedPath(n)
+	if err := d.disk.Rename(temp, path); err != nil {
+		return errors.Join(err, d.disk.Remove(temp))
+	}
+	if err := disk.SyncDir(d.disk, filepath.Dir(path)); err != nil {
+		return errors.Join(err, d.disk.Remove(path))
+	}
+	return nil
+}
+
+func (d *Dir) isPending(n Name) bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.pending[n]
 }
 
 // Verify checks the size and hash of a stored copy. It reads the copy through the wrapper `pace`, which may limit the rate.
@@ -146,7 +169,7 @@ func (d *Dir) Verify(c Copy, pace func(io.Reader) io.Reader) error {
 func (d *Dir) Stored(slot uint16) (stored []Name, err error) {
 	names, err := d.list(filepath.Join(d.root, slotName(slot)))
 	for _, name := range names {
-		if n, isStored, ok := parseName(name); ok && isStored {
+		if n, isStored, ok := parseName(name); ok && isStored && !d.isPending(n) {
 			stored = append(stored, n)
 		}
 	}
