@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"sync"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
@@ -44,6 +45,7 @@ const redirectsMax = 10
 var transport = func() *http.Transport {
 	t := http.DefaultTransport.(*http.Transport).Clone()
 	t.HTTP2 = stall.Pings(Timeout)
+	t.MaxIdleConnsPerHost = 16 // a backup downloads several attachments at once, and would otherwise keep reconnecting
 	return t
 }()
 
@@ -141,8 +143,10 @@ func (c *Client) Download(ctx context.Context, path string, request any, idleTim
 		return err
 	}
 	defer body.Close()
-	for buf := make([]byte, 256<<10); ; {
-		n, err := body.Read(buf)
+	buf := downloadBuffers.Get().(*downloadBuffer)
+	defer downloadBuffers.Put(buf)
+	for {
+		n, err := body.Read(buf[:])
 		if _, err := w.Write(buf[:n]); err != nil {
 			return err
 		}
@@ -154,6 +158,11 @@ func (c *Client) Download(ctx context.Context, path string, request any, idleTim
 		}
 	}
 }
+
+type downloadBuffer [256 << 10]byte
+
+// downloadBuffers saves a backup from allocating a buffer for each attachment.
+var downloadBuffers = sync.Pool{New: func() any { return new(downloadBuffer) }}
 
 // Upload sends size bytes from r with a PUT request. It has no deadline, but fails if the request makes no progress for idleTimeout.
 // Errors from r are wrapped.
