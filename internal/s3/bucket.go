@@ -7,6 +7,7 @@
 //	O2  An object becomes visible only if its content has the SHA-256 that the caller specified.
 //	O3  A call fails once the server has made no progress for [Config.StallTimeout].
 //	O4  A listing is either complete or returns an error.
+//	O5  An error that S3 documents as temporary is retried a few times, and never matches [ErrRejected].
 package s3
 
 import (
@@ -17,6 +18,7 @@ import (
 	"io"
 	"net/http"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/minio/minio-go/v7"
@@ -44,6 +46,7 @@ type Config struct {
 type Bucket struct {
 	at           Address
 	keys         *credentials.Credentials
+	keysRejected *atomic.Bool // the server has reported that the keys have expired
 	refreshes    stall.Caller[credentials.Value]
 	transport    *http.Transport
 	client       *minio.Core
@@ -77,6 +80,7 @@ func Open(cfg Config) (*Bucket, error) {
 		ForceAttemptHTTP2: true, HTTP2: stall.Pings(timeout),
 		Proxy: http.ProxyFromEnvironment, MaxIdleConnsPerHost: idleConnsMax, IdleConnTimeout: time.Minute, DisableCompression: true,
 	}}
+	b.keysRejected = new(atomic.Bool)
 	b.client, err = minio.NewCore(at.Endpoint.Host, &minio.Options{
 		Creds: keys, Secure: at.Endpoint.Scheme == "https", Region: at.Region, BucketLookup: at.lookup(),
 		Transport: checkedTransport{b.transport}, MaxRetries: attemptsMax,
@@ -123,11 +127,26 @@ func (b *Bucket) String() string { return b.at.String() }
 // Stat returns the size and modification time of an object.
 func (b *Bucket) Stat(ctx context.Context, key string) (o Object, err error) {
 	err = b.do(ctx, "read from", func(c *call) error {
-		info, err := b.client.StatObject(c.ctx, b.at.Bucket, b.at.Prefix+key, minio.StatObjectOptions{})
+		info, err := c.head(b.at.Prefix + key)
 		o = describe(key, info)
 		return err
 	})
 	return o, err
+}
+
+// head returns the metadata of an object. The response to a HEAD request has no error code, so after status 400, which can mean anything
+// from throttling to expired credentials, head asks again with GET.
+func (c *call) head(key string) (minio.ObjectInfo, error) {
+	b := c.bucket
+	info, err := b.client.StatObject(c.ctx, b.at.Bucket, key, minio.StatObjectOptions{})
+	if minio.ToErrorResponse(err).StatusCode != http.StatusBadRequest {
+		return info, err
+	}
+	body, info, _, err := b.client.GetObject(c.ctx, b.at.Bucket, key, minio.GetObjectOptions{})
+	if err == nil {
+		_ = body.Close() // only the header is needed
+	}
+	return info, err
 }
 
 // Get reads length bytes of an object, starting at offset. A length of -1 reads the whole object.
@@ -145,21 +164,37 @@ func (b *Bucket) Get(ctx context.Context, key string, offset, length int64) (_ i
 	}
 	body, info, _, err := b.client.GetObject(c.ctx, b.at.Bucket, b.at.Prefix+key, options)
 	if err == nil && length > 0 && info.Size != length {
-		body.Close()
-		err = rejection(fmt.Sprintf("the S3 server returned %d bytes instead of %d", info.Size, length))
+		err = wrongLength(body, info.Size, length)
 	}
 	if err != nil {
 		defer c.watchdog.Stop()
 		return nil, c.explain(err)
 	}
 	c.watchdog.Pause()
-	return download{c, body}, nil
+	return download{c, body, info.ETag}, nil
+}
+
+// wrongLength returns the error for a response that does not have the requested length, and closes its body.
+func wrongLength(body io.ReadCloser, got, want int64) error {
+	defer body.Close()
+	start, _ := io.ReadAll(io.LimitReader(body, errorBytesMax)) // the response is an error either way
+	if code := errorCodeIn(start); code != "" {
+		return minio.ErrorResponse{StatusCode: http.StatusBadRequest, Code: code, Message: "the S3 server returned an error instead of the object"}
+	}
+	return rejection(fmt.Sprintf("the S3 server returned %d bytes instead of %d", got, want))
+}
+
+// ETag returns the entity tag of the content that [Bucket.Get] returned, or "" if it is unknown. The tag changes with the content.
+func ETag(content io.Reader) string {
+	d, _ := content.(download)
+	return d.etag
 }
 
 // download is the content of an object.
 type download struct {
 	call *call
 	body io.ReadCloser
+	etag string
 }
 
 // Read implements [io.Reader]. The stall timeout runs only during the call, because the caller may be slow.

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/minio/minio-go/v7"
 	"github.com/minio/minio-go/v7/pkg/credentials"
@@ -37,6 +38,7 @@ type call struct {
 	ctx      context.Context
 	watchdog *stall.Watchdog
 	pages    map[string]bool // queries of the listing pages received so far; nil unless the call lists objects
+	date     time.Time       // the server's time in the latest response; zero if unknown
 }
 
 type callKey struct{}
@@ -56,6 +58,9 @@ func (b *Bucket) refreshKeys(ctx context.Context) error {
 	ctx, watchdog := stall.Watch(ctx, b.stallTimeout, errors.New("their source is not responding"))
 	defer watchdog.Stop()
 	_, err := b.refreshes.Do(ctx, func() (credentials.Value, error) {
+		if b.keysRejected.Swap(false) { // the server's clock decides when they expire
+			b.keys.Expire()
+		}
 		return b.keys.GetWithContext(&credentials.CredContext{Client: &http.Client{Transport: b.transport, Timeout: b.stallTimeout}})
 	})
 	return err
@@ -87,11 +92,15 @@ func (c *call) explain(err error) error {
 		if slices.Contains(virtualHostedOnly, response.Code) {
 			text += "; add addressing=virtual to the S3 URL"
 		}
+		if slices.Contains(expiredKeyCodes, response.Code) {
+			c.bucket.keysRejected.Store(true)
+			text += "; use credentials=FILE or credentials=role, and keep them renewed"
+		}
 		if response.Code == minio.NoSuchKey {
 			code = chat.NotFound
 		}
 		switch {
-		case transient(response):
+		case c.bucket.mayPass(response):
 			err = errors.New(text)
 		case response.Code == "InvalidObjectState":
 			err = archivedRejection{rejection(text)}
@@ -100,10 +109,4 @@ func (c *call) explain(err error) error {
 		}
 	}
 	return humanize.New("bucket", code, fmt.Sprintf("cannot %s %s", c.verb, c.bucket), err)
-}
-
-func transient(r minio.ErrorResponse) bool {
-	return r.StatusCode >= http.StatusInternalServerError && r.StatusCode != http.StatusNotImplemented ||
-		r.StatusCode == http.StatusRequestTimeout || r.StatusCode == http.StatusTooManyRequests ||
-		slices.Contains([]string{"RequestTimeout", "InternalError", "SlowDown"}, r.Code) // S3 can also send these with status 200 or 400
 }

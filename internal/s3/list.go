@@ -27,7 +27,7 @@ func (b *Bucket) List(ctx context.Context, prefix string, visit func(Object) err
 				return visitErr == nil
 			})
 			switch {
-			case options.WithRestoreStatus && isRefusal(err): // the server or the credentials may not allow this option
+			case options.WithRestoreStatus && b.isRefusal(err): // the server or the credentials may not allow this option
 				options.WithRestoreStatus = false
 			case !options.UseV1 && lacksListV2(err):
 				options.UseV1 = true
@@ -61,12 +61,6 @@ func (c *call) listFrom(options minio.ListObjectsOptions, visit func(Object) boo
 		}
 	}
 	return greatest, c.ctx.Err() // the library's iterator ends without an error if the context is canceled between two pages
-}
-
-// isRefusal reports whether the server has responded with an error that is not temporary.
-func isRefusal(err error) bool {
-	response, ok := errors.AsType[minio.ErrorResponse](err)
-	return ok && !transient(response)
 }
 
 // lacksListV2 reports whether an error may mean that the server implements only version 1 of ListObjects. Such a server either rejects

@@ -53,8 +53,10 @@ func partBytes(objectBytes int64) int64 { return max(partBytesMin, (objectBytes+
 
 func (b *Bucket) putParts(ctx context.Context, key string, src *source) (err error) {
 	var id string
+	var began time.Time // by the server's clock
 	err = b.do(ctx, "write to", func(c *call) (err error) {
 		id, err = b.client.NewMultipartUpload(c.ctx, b.at.Bucket, key, minio.PutObjectOptions{})
+		began = c.date
 		return err
 	})
 	if err != nil {
@@ -85,14 +87,46 @@ func (b *Bucket) putParts(ctx context.Context, key string, src *source) (err err
 	}
 	patient := *b
 	patient.stallTimeout = max(b.stallTimeout, completeTimeout)
-	return patient.do(ctx, "write to", func(c *call) error {
+	err = patient.do(ctx, "write to", func(c *call) error {
 		_, err := b.client.CompleteMultipartUpload(c.ctx, b.at.Bucket, key, id, parts, minio.PutObjectOptions{})
 		return err
 	})
+	if err != nil && !errors.Is(err, ErrRejected) && b.wasCompleted(ctx, key, src, began) {
+		return nil
+	}
+	return err
+}
+
+// wasCompleted reports whether a multipart upload has become an object, although the request to complete it failed. If the response to
+// that request is lost, some servers answer its repetition with NoSuchUpload. The key may also belong to an older or damaged object, and
+// entity tags differ between servers, so wasCompleted reads the object.
+func (b *Bucket) wasCompleted(ctx context.Context, key string, src *source, began time.Time) (completed bool) {
+	err := b.do(ctx, "read from", func(c *call) error {
+		body, info, _, err := b.client.GetObject(c.ctx, b.at.Bucket, key, minio.GetObjectOptions{})
+		if err != nil {
+			return err
+		}
+		defer body.Close()
+		hasTime := info.LastModified.Unix() > 0
+		if isOlder := hasTime && info.LastModified.Before(began.Add(-time.Second)); isOlder { // the Date header is rounded separately
+			return nil
+		}
+		sum := sha256.New()
+		_, err = io.Copy(sum, body)
+		completed = [sha256.Size]byte(sum.Sum(nil)) == src.want
+		return err
+	})
+	return completed && err == nil
 }
 
 func (b *Bucket) abort(ctx context.Context, key, id string) error {
-	return b.do(ctx, "delete from", func(c *call) error { return b.client.AbortMultipartUpload(c.ctx, b.at.Bucket, key, id) })
+	return b.do(ctx, "delete from", func(c *call) error {
+		err := b.client.AbortMultipartUpload(c.ctx, b.at.Bucket, key, id)
+		if minio.ToErrorResponse(err).Code == minio.NoSuchUpload { // the response to an earlier attempt may have been lost
+			return nil
+		}
+		return err
+	})
 }
 
 // AbortUploads deletes the parts of the unfinished multipart uploads for whose keys the function `abandoned` returns true. It handles up

@@ -3,6 +3,7 @@ package s3
 import (
 	"context"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/minio/minio-go/v7"
@@ -18,7 +19,7 @@ type Retention struct {
 // allowed to find out.
 func (b *Bucket) Retention(ctx context.Context, key string) (r Retention, err error) {
 	err = b.do(ctx, "read the retention in", func(c *call) error {
-		info, err := b.client.StatObject(c.ctx, b.at.Bucket, b.at.Prefix+key, minio.StatObjectOptions{})
+		info, err := c.head(b.at.Prefix + key)
 		if err != nil {
 			return err
 		}
@@ -34,7 +35,9 @@ func (b *Bucket) Retention(ctx context.Context, key string) (r Retention, err er
 		if err == nil && mode != nil && until != nil {
 			r = Retention{*until, *mode == minio.Compliance}
 		}
-		if response := minio.ToErrorResponse(err); response.Code != "" && response.Code != minio.AccessDenied && !transient(response) {
+		code := minio.ToErrorResponse(err).Code
+		isDenied := code == minio.AccessDenied || slices.Contains(expiredKeyCodes, code)
+		if b.isRefusal(err) && !isDenied {
 			return nil // providers have various codes for "no retention" and "not supported"
 		}
 		if err == io.EOF { //nolint:errorlint // a server that ignores the query has returned an empty object; network errors wrap io.EOF

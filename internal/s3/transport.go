@@ -2,10 +2,11 @@ package s3
 
 import (
 	"bytes"
-	"encoding/xml"
 	"io"
 	"net/http"
 	"time"
+
+	"github.com/minio/minio-go/v7"
 
 	"github.com/chatnode/chatnode/internal/stall"
 )
@@ -15,7 +16,7 @@ const (
 	errorBytesMax = 64 << 10
 )
 
-// checkedTransport reports the progress of each request to its [call], and rejects the responses that the library would misinterpret.
+// checkedTransport reports the progress of each request to its [call], and corrects or rejects the responses that the library would misinterpret.
 type checkedTransport struct{ next http.RoundTripper }
 
 // RoundTrip implements [http.RoundTripper].
@@ -37,40 +38,45 @@ func (t checkedTransport) RoundTrip(req *http.Request) (*http.Response, error) {
 	if resp.Header.Get("Last-Modified") == "" { // the library requires this header, which some servers and proxies omit
 		resp.Header.Set("Last-Modified", time.Unix(0, 0).UTC().Format(http.TimeFormat))
 	}
-	switch {
-	case resp.StatusCode == http.StatusNotFound && req.Method != http.MethodHead:
-		return inspect(resp, errorBytesMax, checkNotFound)
-	case resp.StatusCode == http.StatusOK && c.pages != nil && req.URL.Query().Has("prefix"):
-		return inspect(resp, pageBytesMax, func(page []byte) error { return c.checkPage(req.URL.RawQuery, page) })
+	c.date, _ = http.ParseTime(resp.Header.Get("Date"))
+	succeeded := resp.StatusCode < http.StatusMultipleChoices
+	isListing := c.pages != nil && req.URL.Query().Has("prefix")
+	readsObject := req.Method == http.MethodGet && !isListing && !req.URL.Query().Has("retention")
+	if succeeded && readsObject {
+		return resp, nil
 	}
-	return resp, nil
-}
-
-// inspect passes the body of a response to check, and returns a response with the same body unless check fails.
-func inspect(resp *http.Response, bytesMax int64, check func([]byte) error) (*http.Response, error) {
-	defer resp.Body.Close()
-	body, err := io.ReadAll(io.LimitReader(resp.Body, bytesMax))
+	body, err := peek(resp)
 	if err != nil {
 		return nil, err
 	}
-	if err := check(body); err != nil {
-		return nil, err
+	if succeeded && isListing {
+		if err := c.checkPage(req.URL.RawQuery, body); err != nil {
+			return nil, err
+		}
+		return resp, nil
 	}
-	resp.Body = io.NopCloser(bytes.NewReader(body))
+	code := errorCodeIn(body)
+	if code == "" && resp.StatusCode == http.StatusConflict {
+		code = minio.Conflict
+	}
+	switch {
+	case isTemporary(resp.StatusCode, code):
+		resp.StatusCode = http.StatusServiceUnavailable // the library retries by status, and knows only some of the codes
+	case succeeded && code != "":
+		resp.StatusCode = http.StatusBadRequest // a server that has sent its header early can report an error only in the body
+	case resp.StatusCode == http.StatusNotFound && req.Method != http.MethodHead && code == "":
+		// This may come from a misconfigured proxy. The library would report a missing object, and callers would conclude that data is lost.
+		return nil, rejection("the response has status 404 and no S3 error code: check endpoint=")
+	}
 	return resp, nil
 }
 
-// checkNotFound fails for a 404 response that has no S3 error code, such as one from a misconfigured proxy. The library would report a
-// missing object, and callers would conclude that data is lost.
-func checkNotFound(body []byte) error {
-	var response struct {
-		XMLName xml.Name `xml:"Error"`
-		Code    string
-	}
-	if xml.Unmarshal(body, &response) != nil || response.Code == "" {
-		return rejection("the response has status 404 and no S3 error code: check endpoint=")
-	}
-	return nil
+// peek reads the body of a response, and replaces it with a copy.
+func peek(resp *http.Response) ([]byte, error) {
+	defer resp.Body.Close()
+	body, err := io.ReadAll(io.LimitReader(resp.Body, pageBytesMax))
+	resp.Body = io.NopCloser(bytes.NewReader(body))
+	return body, err
 }
 
 // progressReader restarts the stall timeout whenever data has been transferred.

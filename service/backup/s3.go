@@ -17,12 +17,12 @@ import (
 	"github.com/chatnode/chatnode/internal/s3"
 )
 
-// s3TriesMax is the number of attempts per S3 request. It is enough to survive about 30 seconds of errors.
-const s3TriesMax = 10
+// s3TriesMax is the number of attempts per S3 request. It is enough to survive at least 50 seconds of errors.
+const s3TriesMax = 15
 
 type failFastKey struct{}
 
-// failFast returns a context in which failed S3 requests are not retried for 30 seconds, for callers that try again later themselves.
+// failFast returns a context in which failed S3 requests are hardly retried, for callers that try again later themselves.
 func failFast(ctx context.Context) context.Context {
 	return context.WithValue(ctx, failFastKey{}, true)
 }
@@ -116,6 +116,7 @@ type resumingReader struct {
 	name         string
 	offset, left int64
 	body         io.ReadCloser
+	failed       error
 }
 
 func (r *resumingReader) connect() error {
@@ -135,8 +136,25 @@ func (r *resumingReader) connect() error {
 	return err
 }
 
+// reconnect requests the remaining bytes. If another backup has stored the object again, they do not continue those already read, which
+// must not be mistaken for corruption.
+func (r *resumingReader) reconnect() error {
+	before := s3.ETag(r.body)
+	_ = r.body.Close()
+	if err := r.connect(); err != nil {
+		return err
+	}
+	if s3.ETag(r.body) != before {
+		r.failed = newError(opRead, chat.Unavailable, "%s was replaced while it was being read: try again", r.in.locate(r.name))
+	}
+	return r.failed
+}
+
 // Read implements [io.Reader].
 func (r *resumingReader) Read(p []byte) (int, error) {
+	if r.failed != nil {
+		return 0, r.failed
+	}
 	for try := 1; r.left > 0; try++ {
 		n, err := r.body.Read(p)
 		r.offset, r.left = r.offset+int64(n), r.left-int64(n)
@@ -146,8 +164,7 @@ func (r *resumingReader) Read(p []byte) (int, error) {
 		if !r.in.shouldRetry(r.ctx, try, err) {
 			return 0, finalError(r.ctx, err)
 		}
-		_ = r.body.Close()
-		if err := r.connect(); err != nil {
+		if err := r.reconnect(); err != nil {
 			return 0, err
 		}
 	}

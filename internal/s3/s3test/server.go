@@ -102,6 +102,14 @@ func (s *Server) Intercept(i Interceptor) { s.intercept.Store(&i) }
 // Failed returns the number of requests that a fault was applied to.
 func (s *Server) Failed() int64 { return s.failed.Load() }
 
+// Store writes an object without a request.
+func (s *Server) Store(tb testing.TB, key string, content []byte) {
+	tb.Helper()
+	if _, err := s.objects.PutObject(Bucket, key, map[string]string{}, bytes.NewReader(content), int64(len(content)), nil); err != nil {
+		tb.Fatal(err)
+	}
+}
+
 // Objects returns the contents of all objects, by key.
 func (s *Server) Objects(tb testing.TB) map[string][]byte {
 	tb.Helper()
