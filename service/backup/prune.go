@@ -26,7 +26,8 @@ type pruner struct {
 	*Repository
 	*Catalog   // the backups that are kept
 	out        Pruned
-	referenced map[string]bool // attachments, tables and snapshot directories that are still referenced
+	referenced map[string]bool // tables and snapshot directories that are still referenced
+	files      prunedFiles
 
 	destinationNow time.Time            // the time of the destination's clock when the run began
 	snapshotTimes  map[string]time.Time // modification times of the snapshots' objects; nil until they have been listed
@@ -47,7 +48,8 @@ func (p *Repository) Prune(ctx context.Context, keep time.Duration) (Pruned, err
 	if err != nil {
 		return Pruned{}, err
 	}
-	r := &pruner{Repository: p, referenced: map[string]bool{}}
+	r := &pruner{Repository: p, referenced: map[string]bool{}, files: p.temp.newPrunedFiles()}
+	defer r.files.close()
 	err = r.run(ctx, l, keep)
 	if isCorruption(err) {
 		err = chat.Plain(opPrune, chat.Corrupt, fmt.Sprintf("not everything was pruned, because %v; what that backup might reference is kept "+
@@ -66,7 +68,7 @@ func (p *Repository) Prunable() error {
 
 func (r *pruner) run(ctx context.Context, l repoConfig, keep time.Duration) error {
 	r.destinationNow = r.destinationTime(ctx) // before the listings, so that no object seems older than it is
-	files, err := r.objects.list(ctx, filesDir) // list these first: later files may belong to a backup that is not visible yet
+	err := r.listFiles(ctx)                   // list these first: later files may belong to a backup that is not visible yet
 	if err != nil {
 		return err
 	}
@@ -85,7 +87,7 @@ func (r *pruner) run(ctx context.Context, l repoConfig, keep time.Duration) erro
 			return err
 		}
 	}
-	err = r.removeUnreferenced(ctx, tables, files)
+	err = r.removeUnreferenced(ctx, tables)
 	if err == nil && r.damage != nil {
 		err = r.unlessPruned(ctx, r.damage)
 	}
@@ -93,7 +95,7 @@ func (r *pruner) run(ctx context.Context, l repoConfig, keep time.Duration) erro
 }
 
 // removeUnreferenced removes each kind of shared object, provided that all references to that kind are known.
-func (r *pruner) removeUnreferenced(ctx context.Context, tables, files []object) error {
+func (r *pruner) removeUnreferenced(ctx context.Context, tables []object) error {
 	if err := r.findReferencedByManifests(); err != nil {
 		return err
 	}
@@ -112,7 +114,7 @@ func (r *pruner) removeUnreferenced(ctx context.Context, tables, files []object)
 	if err := r.findFilesOfFulls(ctx); err != nil || r.damage != nil {
 		return err
 	}
-	return r.removeFiles(ctx, files)
+	return r.removeFiles(ctx)
 }
 
 // noteDamage records a corruption error in the field `damage`. It returns any other error.
@@ -213,11 +215,6 @@ func (r *pruner) removeBackups(ctx context.Context, keep time.Duration) error {
 
 func hasManifest(f *Full) bool { return !f.Interrupted }
 
-func (r *pruner) reference(name string) error {
-	r.referenced[name] = true
-	return nil
-}
-
 func (r *pruner) findReferencedByManifests() error {
 	for _, f := range r.Fulls {
 		if f.Interrupted && !r.hasCrashed(f) {
@@ -236,7 +233,7 @@ func (r *pruner) findReferencedByManifests() error {
 
 func (r *pruner) findFilesOfFulls(ctx context.Context) error {
 	for _, f := range r.Fulls {
-		if err := r.noteDamage(r.eachName(ctx, f.dir(), f.Names, r.reference)); err != nil {
+		if err := r.noteDamage(r.eachName(ctx, f.dir(), f.Names, r.referenceFile)); err != nil {
 			return err
 		}
 	}
@@ -252,14 +249,16 @@ func (r *pruner) findReferencedByIncrements(ctx context.Context) (allRead bool, 
 			return r.noteDamage(err)
 		}
 		for _, name := range h.Names {
-			r.referenced[name] = true
+			if err := r.referenceFile(name); err != nil {
+				return err
+			}
 		}
 		for _, s := range h.Groups {
 			if s.Snapshot == nil {
 				continue
 			}
 			r.referenced[s.Snapshot.Dir] = true
-			if err := r.noteDamage(r.eachName(ctx, s.Snapshot.dir(), s.Snapshot.Names, r.reference)); err != nil {
+			if err := r.noteDamage(r.eachName(ctx, s.Snapshot.dir(), s.Snapshot.Names, r.referenceFile)); err != nil {
 				return err
 			}
 		}
@@ -309,35 +308,6 @@ func (r *pruner) isPassed(began time.Time, snapshot []object) bool {
 	first := r.Increments[0]
 	isOlder := began.Add(time.Second).Before(first.Time) && !lastWrite(snapshot).After(first.modified)
 	return isOlder && slices.ContainsFunc(r.Fulls, func(f *Full) bool { return f.Complete() && f.Ended.After(began) }) // otherwise it may be [held]
-}
-
-// removeFiles removes the listed attachments that no kept backup references.
-func (r *pruner) removeFiles(ctx context.Context, files []object) error {
-	settled := r.settled()
-	files = slices.DeleteFunc(files, func(o object) bool { return r.referenced[o.name] || !o.modified.Before(settled) })
-	for some := range slices.Chunk(files, objectsPerLease) {
-		if err := r.underLease(ctx, func(ctx context.Context) error { return r.dropFiles(ctx, some) }); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// dropFiles removes attachments, except those that an incremental backup has stored again since they were listed.
-func (r *pruner) dropFiles(ctx context.Context, list []object) error {
-	return inOrder(ctx, objectsInFlight, list, func(ctx context.Context, listed object) (removed bool, err error) {
-		now, err := r.objects.stat(ctx, listed.name)
-		if err != nil || now == nil || now.modified.After(listed.modified) {
-			return false, err
-		}
-		return true, r.objects.remove(ctx, listed.name)
-	}, func(o object, removed bool, err error) error {
-		if removed && err == nil {
-			r.out.Files++
-			r.out.Bytes += o.size
-		}
-		return err
-	})
 }
 
 // removeMarkers removes the damage markers whose objects are gone. Those of tables go together with their tables.
