@@ -23,7 +23,8 @@ const (
 	// syncBytes limits the unsynced data in the page cache. A larger flush would stall the writes of a node on the same disk.
 	syncBytes = 2 << 20
 
-	namesPerRead = 1024 // of a directory
+	namesPerRead   = 1024 // of a directory
+	createTriesMax = 100
 )
 
 // directory stores backup objects as files under a root directory.
@@ -41,6 +42,17 @@ func (d *directory) locate(name string) string {
 func (d *directory) close() {}
 
 func (d *directory) create(name string) (draft, error) {
+	for try := 1; ; try++ {
+		f, err := d.createOnce(name)
+		// Another process removes a directory as soon as it is empty, which it is until the file has been created.
+		lostRace := errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrExist)
+		if !lostRace || try == createTriesMax {
+			return f, err
+		}
+	}
+}
+
+func (d *directory) createOnce(name string) (draft, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	made, err := MakeDir(disk.OS, d.root)

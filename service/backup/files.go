@@ -35,7 +35,7 @@ type FileCount struct {
 	Bytes   int64 `json:"bytes"`
 	Missing int64 `json:"missing"` // attachments that could not be read or stored; not included in Files or Bytes
 
-	// Rejected counts the missing attachments that the destination did not accept. The cluster still has those, unlike the others.
+	// Rejected counts the missing attachments that a bucket or the destination refused. The cluster still has those, unlike the others.
 	Rejected int64 `json:"rejected,omitempty"`
 }
 
@@ -290,13 +290,19 @@ func (c *fileCopier) acceptsWrites(ctx context.Context, dir string) bool {
 // done records the result of copying an attachment. An attachment that the cluster has lost, or that the destination does not accept, does
 // not fail the backup, because otherwise no later backup could ever succeed.
 func (c *fileCopier) done(u upload, err error) error {
+	id := c.salt.idOf(u.Copy)
+	c.unstored.remove(id) // the result of an earlier attempt no longer counts
 	skipped, isSkipped := errors.AsType[skippedError](err)
 	switch code := chat.CodeOf(err); {
 	case err == nil:
-		return c.reference(c.salt.idOf(u.Copy), u.Copy)
+		return c.reference(id, u.Copy)
 	case isSkipped:
+		c.unstored.add(id, skipped.error)
 		return c.skip(u, FileCount{Missing: 1, Rejected: 1},
 			"the backup destination did not accept it, and the next full backup will try again: "+humanize.Reason(skipped.error))
+	case isDeniedToNodes(err):
+		c.unstored.add(id, err)
+		return c.skip(u, FileCount{Missing: 1, Rejected: 1}, "the nodes cannot read it, and the next full backup will try again: "+humanize.Reason(err))
 	case code == chat.Expired: // the nodes report a deleted file and a lost one alike
 		return c.skip(u, FileCount{Missing: 1}, "it was just deleted, is lost or cannot be read: "+humanize.Reason(err))
 	case code == chat.Corrupt:

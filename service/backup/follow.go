@@ -25,6 +25,8 @@ const (
 	reminderInterval = time.Minute // interval between reminders to the operator about an ongoing failure
 )
 
+var errNotReported = errors.New("cannot report backup progress to the nodes")
+
 // Schedule configures a continuous backup.
 type Schedule struct {
 	Every   time.Duration // interval between incremental backups
@@ -74,7 +76,7 @@ func (p *Repository) Increment(ctx context.Context, src Source, onFull func(*Ful
 
 // Follow runs a continuous backup: it takes incremental and full backups until ctx is canceled, and then takes a final
 // incremental backup. It retries when the cluster or the repository fails, and returns early only for an error that an operator
-// must fix.
+// must fix. It also fails if the final backup is incomplete.
 func (p *Repository) Follow(ctx context.Context, src Source, s Schedule) error {
 	return p.explain(opTake, p.following(ctx, src, s.OnFull, func(f *follower) error {
 		var fulls sync.WaitGroup
@@ -91,19 +93,30 @@ func (p *Repository) Follow(ctx context.Context, src Source, s Schedule) error {
 		f.expect(time.Time{})
 		last, cancel := context.WithTimeout(context.WithoutCancel(ctx), lastRoundLimit)
 		defer cancel()
-		if _, err := f.catchUp(last); err != nil {
-			p.o.Note("the last incremental backup is incomplete: " + humanize.Of(err))
-			f.reportStop(ctx)
-		}
-		return nil
+		return f.finish(last)
 	}))
+}
+
+// finish takes the last incremental backup of a continuous backup. It fails if acknowledged writes may not have been backed up.
+func (f *follower) finish(ctx context.Context) error {
+	_, err := f.catchUp(ctx)
+	if err == nil {
+		return nil
+	}
+	f.reportStop(ctx)
+	if errors.Is(err, errNotReported) {
+		f.o.Note(humanize.Of(err))
+		return nil
+	}
+	return newError(opTake, chat.Unavailable,
+		"the last incremental backup is incomplete (%s): fix the cause, then run chatnode backup --incremental", humanize.Reason(err))
 }
 
 // reportStop sends the final report in place of a failed last round, so that the nodes do not consider the stopped backup overdue.
 func (f *follower) reportStop(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), lastReportLimit)
 	defer cancel()
-	_ = report(ctx, f.src, f.progress()) // the operator has already seen the error of the last round
+	_ = report(ctx, f.src, f.progress()) // the error of the last round matters more
 }
 
 // following determines the last backed-up log positions and calls the function `run`. While that function executes, the nodes retain their
@@ -251,7 +264,7 @@ func (f *follower) catchUp(ctx context.Context) (*round, error) {
 		p := f.progress()
 		p.Saved, p.AgeMS = !r.behind && r.failed == nil, max(0, f.now().Sub(r.Started).Milliseconds())
 		if err := report(ctx, f.src, p); r.failed == nil && err != nil {
-			r.failed = fmt.Errorf("cannot report backup progress to the nodes: %s", humanize.Reason(err))
+			r.failed = fmt.Errorf("%w: %s", errNotReported, humanize.Reason(err))
 		}
 		if !r.behind {
 			return r, r.failed

@@ -140,11 +140,13 @@ func TestPruneSparesAnAttachmentThatIsStoredAgain(t *testing.T) {
 func TestPruneWithOneDamagedObject(t *testing.T) {
 	t.Parallel()
 	for kind, isVictim := range map[string]func(name string) bool{
-		"manifest":            func(name string) bool { return strings.Contains(name, "/manifest.") },
-		"names of a backup":   func(name string) bool { return strings.HasPrefix(name, fullDir) && strings.Contains(name, "/names/") },
-		"part":                func(name string) bool { return strings.HasPrefix(name, fullDir) && strings.Contains(name, "/g0001/") },
-		"increment":           func(name string) bool { return strings.HasPrefix(name, logDir) },
-		"names of a snapshot": func(name string) bool { return strings.HasPrefix(name, snapshotsDir) && strings.Contains(name, "/names/") },
+		"manifest":          func(name string) bool { return strings.Contains(name, "/manifest.") },
+		"names of a backup": func(name string) bool { return strings.HasPrefix(name, fullDir) && strings.Contains(name, "/names/") },
+		"part":              func(name string) bool { return strings.HasPrefix(name, fullDir) && strings.Contains(name, "/g0001/") },
+		"increment":         func(name string) bool { return strings.HasPrefix(name, logDir) },
+		"names of a snapshot": func(name string) bool {
+			return strings.HasPrefix(name, snapshotsDir) && strings.Contains(name, "/names/")
+		},
 	} {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()

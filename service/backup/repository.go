@@ -78,7 +78,8 @@ type Repository struct {
 	stream  chan struct{}    // semaphore for taking a snapshot
 	spare   chan *partBuffer // reusable buffers: each stream fills one while the other is stored
 
-	streaming atomic.Int64 // snapshots that nodes are sending
+	streaming *atomic.Int64 // snapshots that nodes are sending
+	unstored  *unstoredFiles
 
 	usesLocalClock bool // false once [Repository.UseClock] has supplied the cluster's
 }
@@ -93,7 +94,7 @@ func Open(dest string, o Options) (p *Repository, err error) {
 	o.streams, o.bridgeBytes = cmp.Or(o.streams, defaultStreams()), cmp.Or(o.bridgeBytes, bridgeBytesMax)
 	p = &Repository{o: o, pace: newPacer(o.Rate, o.AdaptRate), stream: make(chan struct{}, o.streams), spare: make(chan *partBuffer, 2*o.streams)}
 	p.temp = &tempSpace{batchFiles: cmp.Or(o.batchFiles, defaultBatchFiles), note: o.Note}
-	p.usesLocalClock = usesLocalClock
+	p.streaming, p.unstored, p.usesLocalClock = new(atomic.Int64), new(unstoredFiles), usesLocalClock
 	info, absent := os.Stat(dest)
 	switch scheme, _, isURL := strings.Cut(dest, "://"); {
 	case isURL && scheme == "s3":
@@ -135,6 +136,9 @@ const configBytesMax = 4 << 10
 // readConfig reads the repository's configuration. The returned text is nil if the destination is empty or does not exist yet.
 func (p *Repository) readConfig(ctx context.Context, op string) (l repoConfig, text []byte, err error) {
 	found, others, err := p.objects.findConfig(ctx)
+	if others && err == nil { // they may belong to a first backup that has just begun, and that wrote the configuration before them
+		found, others, err = p.objects.findConfig(ctx)
+	}
 	switch {
 	case err != nil:
 		return l, nil, p.explain(op, err)

@@ -251,7 +251,15 @@ func (r *round) copyUploads(ctx context.Context) (pending []upload, err error) {
 				ctx = failFast(ctx)
 			}
 			err := retryOnce(func() error { return files.fetch(ctx, u) })
-			if files.mayAffectOneFile(err) && isRejection(err) { // if the destination rejects every object, storing the increment fails
+			if !files.mayAffectOneFile(err) {
+				return struct{}{}, err
+			}
+			givesUp := isRejection(err)
+			if !givesUp && !r.continuous && files.acceptsWrites(ctx, logDir) { // an outage may have just ended
+				err = files.fetch(ctx, u)
+				givesUp = isDestinationError(err)
+			}
+			if givesUp { // if the destination fails for every object, storing the increment fails
 				err = skippedError{err}
 			}
 			return struct{}{}, err
@@ -262,6 +270,7 @@ func (r *round) copyUploads(ctx context.Context) (pending []upload, err error) {
 				return err
 			}
 			r.failed = cmp.Or(r.failed, fmt.Errorf("cannot back up %s yet: %s", u, humanize.Reason(err)))
+			r.unstored.add(r.salt.idOf(u.Copy), err)
 			if len(pending) < pendingMax {
 				pending = append(pending, u)
 			}

@@ -5,6 +5,7 @@ import (
 	"io"
 	"net/http"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -50,4 +51,25 @@ func TestReplacedObjectIsNotCorrupt(t *testing.T) {
 	})
 	_, err := open(t, server.Address("b"), Options{}).get(t.Context(), "o", 0, 5)
 	wantError(t, err, chat.Unavailable, "was replaced while it was being read")
+}
+
+// Two processes keep creating and removing objects in one directory, which each removes when it is empty.
+func TestProcessesShareADirectory(t *testing.T) {
+	t.Parallel()
+	dest := t.TempDir()
+	var running sync.WaitGroup
+	defer running.Wait()
+	for _, name := range []string{leasesDir + "a", leasesDir + "b"} {
+		p := open(t, dest, Options{})
+		running.Go(func() {
+			for range 300 {
+				d, err := p.objects.create(name)
+				if err != nil {
+					t.Error(err)
+					return
+				}
+				d.discard()
+			}
+		})
+	}
 }

@@ -170,7 +170,8 @@ func (a *app) runBackup(cmd *cobra.Command, f *backupFlags, args []string) error
 	}
 	repo.UseClock(c.Node.Now)
 	src := newBackupSource(c, f.every)
-	return c.Node.RetryAfterClockJump(ctx, func() error { return a.takeBackup(ctx, repo, src, f) })
+	err = c.Node.RetryAfterClockJump(ctx, func() error { return a.takeBackup(ctx, repo, src, f) })
+	return errors.Join(err, repo.Unstored())
 }
 
 func (a *app) takeBackup(ctx context.Context, repo *backup.Repository, src backup.Source, f *backupFlags) error {
