@@ -21,6 +21,9 @@ import (
 )
 
 // startBackup runs a continuous backup, and restarts it now and then. finish stops it, and completes the repository.
+//
+// The destination is on the real disk, so its modification times are decades behind the virtual clock. That is a fault of every seed, and
+// must stay one: pruning must never compare the two clocks.
 func (r *run) startBackup(ctx context.Context) (finish func() error, err error) {
 	if r.plan.fullBackupEvery == 0 {
 		return func() error { return nil }, nil

@@ -99,8 +99,15 @@ func (p *Repository) Follow(ctx context.Context, src Source, s Schedule) error {
 
 // finish takes the last incremental backup of a continuous backup. It fails if acknowledged writes may not have been backed up.
 func (f *follower) finish(ctx context.Context) error {
-	_, err := f.catchUp(ctx)
-	if err == nil {
+	var err error // of the last attempt that the time limit did not cut short
+	failed := f.retry(ctx, "the last incremental backup", func() error {
+		_, attempt := f.catchUp(ctx)
+		if err == nil || ctx.Err() == nil {
+			err = attempt
+		}
+		return attempt
+	})
+	if failed == nil {
 		return nil
 	}
 	f.reportStop(ctx)
