@@ -82,6 +82,30 @@ func appendPlaced(ranges []Range, group uint32, area byte, slots *shard.SlotSet)
 	return ranges
 }
 
+// SlotsIn returns the slots that may have rows in a key range of one Raft group. If the range may contain a row that describes the group
+// itself, or that is not sorted by slot, these are all slots.
+func SlotsIn(in Range) (slots shard.SlotSet) {
+	group := binary.BigEndian.Uint32(in.Lower)
+	overlaps := func(other Range) bool { return bytes.Compare(in.Lower, other.Upper) < 0 && bytes.Compare(other.Lower, in.Upper) < 0 }
+	for area := AreaGroup; area < AreaEnd; area++ {
+		isUsed := area == AreaGroup || areas[area].slot != nil || areas[area].stays
+		if !isUsed || !overlaps(Range{Lower: AppendPrefix(nil, group, area), Upper: AppendPrefix(nil, group, area+1)}) {
+			continue
+		}
+		if !areas[area].placed {
+			return shard.AllSlots()
+		}
+		for s := range shard.AllSlots().All() {
+			var one shard.SlotSet
+			one.Add(s)
+			if overlaps(appendPlaced(nil, group, area, &one)[0]) {
+				slots.Add(s)
+			}
+		}
+	}
+	return slots
+}
+
 // OccupiedSlots returns the slots in which a group has conversations, users or other rows that are sorted by slot. It reads one row for each
 // slot and key area.
 func OccupiedSlots(r Reader, group uint32) (occupied shard.SlotSet, err error) {

@@ -6,6 +6,17 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
+// AllActive lists the users in some slots of a Raft group who have an account that is not deleted.
+func AllActive(r fsm.Reader, group uint32, slots *shard.SlotSet) (active []chat.UserID, err error) {
+	err = eachAccountIn(r, group, slots, func(a *Account) error {
+		if a.Flags&Deleted == 0 {
+			active = append(active, a.User)
+		}
+		return nil
+	})
+	return active, err
+}
+
 // AllDeleted lists the deleted users in some slots of a Raft group.
 func AllDeleted(r fsm.Reader, group uint32, slots *shard.SlotSet) (deleted []chat.UserID, err error) {
 	err = eachAccountIn(r, group, slots, func(a *Account) error {

@@ -34,7 +34,7 @@ func (b *builder) assemble(ctx context.Context, src Source, state *store.GroupSt
 	for i := range a.Pieces {
 		piece := &a.Pieces[i]
 		if b.scratch.group == nil || b.scratch.holds != piece.Holder {
-			if _, err := b.loadScratch(ctx, src, piece.Holder); err != nil {
+			if _, err := b.loadScratch(ctx, src, piece.Holder, nil); err != nil {
 				return err
 			}
 		}

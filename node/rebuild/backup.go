@@ -34,6 +34,17 @@ func FromBackup(p *backup.Point) (Source, error) {
 	return backupSource{p, m}, nil
 }
 
+// pointOf returns the backup that a source reads, or nil.
+func pointOf(src Source) *backup.Point {
+	switch s := src.(type) {
+	case backupSource:
+		return s.Point
+	case *OldCluster:
+		return pointOf(s.options.Backup)
+	}
+	return nil
+}
+
 type backupSource struct {
 	*backup.Point
 	m *shard.Map
@@ -49,6 +60,8 @@ func (s backupSource) Origin() Origin {
 	for g := shard.GroupID(1); int(g) <= o.Groups; g++ {
 		if !s.Has(g) {
 			o.Lost = append(o.Lost, g)
+		} else if s.KnownToBeDamaged(g) {
+			o.Damaged = append(o.Damaged, g)
 		}
 	}
 	return o

@@ -29,6 +29,9 @@ type Options struct {
 	FilesDir      string // the setting files.dir
 	LeaveInBucket bool   // do not copy attachments from the S3 bucket to the node
 
+	AcceptLoss bool               // go on if a damaged backup cannot supply everything
+	ShowLosses func([]Loss) error // is called before that decision; may be nil
+
 	Serial bool // load one Raft group at a time
 }
 
@@ -36,6 +39,9 @@ func (o *Options) fill() {
 	o.Disk = o.Disk.OrLocal()
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
+	}
+	if o.ShowLosses == nil {
+		o.ShowLosses = func([]Loss) error { return nil }
 	}
 	if o.Free == nil {
 		o.Free = o.Disk.FreeBytes
@@ -58,9 +64,10 @@ type Report struct {
 	Bytes   uint64       `json:"bytes"`
 
 	FileReport
+	Losses []Loss `json:"losses,omitempty"` // the exceptions from Started
 
 	Repeated backup.Repeated `json:"-"` // the later deletions
-	Notes    []string        `json:"-"` // deletions that could not be repeated
+	Notes    []string        `json:"-"` // for the operator, such as deletions that could not be repeated
 }
 
 // Build fills an empty data directory from src. Starting a node normally on that directory creates a new cluster, which
@@ -77,17 +84,18 @@ func build(ctx context.Context, src Source, later *backup.Deletions, o Options) 
 		return Report{}, err
 	}
 	if later != nil {
+		later.AcceptLoss = o.AcceptLoss
 		if plan.Later, err = later.Groups(); err != nil {
 			return Report{}, err
 		}
 	}
-	c := &coordinator{log: o.Logger}
+	c := &coordinator{log: o.Logger, acceptLoss: o.AcceptLoss, showLosses: o.ShowLosses}
 	prepare := func(m Machine) error {
 		c.machines = []Machine{m}
 		return plan.place(c.machines, 1)
 	}
 	err = inNewDir(ctx, src, later, o, prepare, func(b *builder) (*datadir.Plan, error) {
-		c.nodes = b.nodes
+		c.nodes, b.point = b.nodes, pointOf(src)
 		c.setPlan(plan)
 		if err := c.runPhases(ctx); err != nil {
 			return nil, err

@@ -7,9 +7,12 @@ import (
 	"path/filepath"
 	"runtime"
 	"slices"
+	"strings"
 	"sync/atomic"
 
+	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/disk"
+	"github.com/chatnode/chatnode/internal/humanize"
 	"github.com/chatnode/chatnode/internal/memlimit"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/node/fdbudget"
@@ -32,6 +35,7 @@ type builder struct {
 	dir   *store.Dir
 	work  string // directory of the journals and temporary stores
 	src   Source
+	point *backup.Point // the backup in src; nil if there is none, or if damage is an error
 	later *backup.Deletions
 	old   *localDir // nil unless the node has data of the old cluster
 	nodes []caller  // of the new cluster
@@ -122,32 +126,50 @@ func (b *builder) run(ctx context.Context, r *RunRequest, ticks io.Writer) (Resu
 
 	firstDue := slices.Index(keys, j.State) + 1 // 0 if the store has the outcome of other steps, or of unknown ones
 	for i := firstDue; i <= last; i++ {
-		if err := b.takeStep(ctx, group, j, steps[i], keys[i], &ticker{to: ticks}); err != nil {
+		result, err := b.takeStep(ctx, group, j, steps[i], &ticker{to: ticks})
+		switch {
+		case backup.IsDamage(err) && b.point != nil:
+			return Result{}, newlyDamaged(humanize.Reason(err))
+		case err != nil:
+			return Result{}, err
+		case i < last && result.Survey.Damage != nil: // the later steps expect what was loaded the first time
+			return Result{}, newlyDamaged(strings.Join(result.Survey.Damage.Causes, "; "))
+		case i == last && result.hasLoss() && !b.o.AcceptLoss:
+			return result, nil // without a record, the next command tries again, when the backup may have been repaired
+		}
+		if err := b.record(group, j, steps[i], keys[i], result); err != nil {
 			return Result{}, err
 		}
 	}
 	return j.Results[keys[last]], nil
 }
 
-// takeStep takes one step, and records it in the journal. At no moment does the journal claim a state from which the builder cannot continue.
-func (b *builder) takeStep(ctx context.Context, group *store.GroupState, j *journal, s step, key string, tick *ticker) error {
+func newlyDamaged(cause string) error {
+	return chat.Plain(op, chat.Corrupt, "the backup was damaged or pruned while it was being restored ("+cause+"): "+
+		"put the objects back and run the command again, or start over to restore without them", nil)
+}
+
+// takeStep takes one step. At no moment does the journal claim a state from which the builder cannot continue.
+func (b *builder) takeStep(ctx context.Context, group *store.GroupState, j *journal, s step, tick *ticker) (Result, error) {
 	invalidatesState := s.effect() == replacesGroup || s.effect() == appliesCommands
 	if invalidatesState && j.State != "" {
 		j.State = ""
 		if err := b.writeJournal(group.ID(), j); err != nil {
-			return err
+			return Result{}, err
 		}
 	}
 	if index, _ := group.Applied(); index > 0 && s.effect() == replacesGroup {
 		if err := group.Drop(); err != nil {
-			return err
+			return Result{}, err
 		}
 	}
 	result, err := s.take(ctx, b, group, tick)
-	if err != nil {
-		return err
-	}
 	result.Index, result.Term = group.Applied()
+	return result, err
+}
+
+// record makes a step durable, and then adds it to the journal.
+func (b *builder) record(group *store.GroupState, j *journal, s step, key string, result Result) error {
 	if s.effect() != readsOnly {
 		if err := group.Barrier(); err != nil {
 			return err

@@ -21,6 +21,9 @@ type coordinator struct {
 	nodes    []caller
 	machines []Machine // of the nodes
 
+	acceptLoss bool
+	showLosses func([]Loss) error
+
 	// These fields are nil for [Build].
 	spec    *Spec
 	self    *Participant

@@ -16,6 +16,7 @@ type Event struct {
 	Note     string    `json:"note,omitempty"`
 	Findings []Finding `json:"findings,omitempty"`
 	Outdated []string  `json:"outdated,omitempty"` // with Findings; see [OldCluster.Outdated]
+	Losses   []Loss    `json:"losses,omitempty"`
 	Failure  *Failure  `json:"failure,omitempty"`
 	Outcome  *Outcome  `json:"outcome,omitempty"`
 }

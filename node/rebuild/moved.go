@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/service/backup"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
 )
@@ -18,6 +19,8 @@ import (
 type Holder struct {
 	Group shard.GroupID
 	Until uint64 // first log index that is excluded; 0 for the whole log
+
+	Detour backup.Detour `json:",omitzero"` // zero unless the group's backup is damaged
 }
 
 // SlotCopy is a set of slots whose rows a [Holder] has.
@@ -32,7 +35,7 @@ func loadAndSurvey(ctx context.Context, src Source, state *store.GroupState) (s 
 	var last *fsm.SlotOwnership
 	s.Level, err = loadGroup(ctx, src, state, func(index uint64, h *fsm.SlotOwnership) {
 		if last != nil && last.Step == fsm.Frozen && h.Step != fsm.Frozen {
-			s.Copies = append(s.Copies, SlotCopy{Holder{state.ID(), index}, last.Age(), last.Shown().Minus(h.Shown())})
+			s.Copies = append(s.Copies, SlotCopy{Holder{Group: state.ID(), Until: index}, last.Age(), last.Shown().Minus(h.Shown())})
 		}
 		last = h
 	})
@@ -58,6 +61,7 @@ type claim struct {
 	Holder
 	age   uint64
 	found bool // otherwise no group has rows of the slot, and Holder follows the placement map
+	empty bool // it is not found, and that holder cannot be loaded
 }
 
 // claims has a claim for each slot.
@@ -77,10 +81,13 @@ func newClaims(from *Origin, surveys []Survey) *claims {
 				movedOrMapped := one.Age > 0 || one.Group == mapped[s]
 				replaces := one.Age >= c[s].age && movedOrMapped
 				if !c[s].found || replaces {
-					c[s] = claim{one.Holder, one.Age, true}
+					c[s] = claim{Holder: one.Holder, age: one.Age, found: true}
 				}
 			}
 		}
+	}
+	for s := range c {
+		c[s].empty = !c[s].found && surveys[c[s].Group-1].Damage != nil
 	}
 	return c
 }
@@ -105,13 +112,13 @@ func slotsOf(table []shard.GroupID, g shard.GroupID) (slots shard.SlotSet) {
 
 // intact reports whether an old Raft group has exactly the rows that its successor needs.
 func (c *claims) intact(survey *Survey) bool {
-	if survey.Moving || len(survey.Copies) == 0 {
+	if survey.Moving || survey.Damage != nil || len(survey.Copies) == 0 {
 		return false
 	}
 	final := &survey.Copies[len(survey.Copies)-1]
 	for s := range c {
 		superseded := final.Slots.Has(shard.Slot(s)) && c[s].age > 0 && c[s].Holder != final.Holder
-		needsEarlierState := c[s].Group == final.Group && c[s].Until != 0
+		needsEarlierState := c[s].Group == final.Group && c[s].Holder != final.Holder
 		if superseded || needsEarlierState {
 			return false
 		}
@@ -122,7 +129,7 @@ func (c *claims) intact(survey *Survey) bool {
 // pieces returns the copies from which the given slots are restored, ordered by their first slot.
 func (c *claims) pieces(from *Origin, slots *shard.SlotSet) (all []SlotCopy) {
 	for s := range slots.All() {
-		if !from.has(c[s].Group) {
+		if !from.has(c[s].Group) || c[s].empty {
 			continue
 		}
 		at := slices.IndexFunc(all, func(p SlotCopy) bool { return p.Holder == c[s].Holder })

@@ -185,6 +185,9 @@ func (c *OldCluster) choose(ctx context.Context) error {
 		var size OldSize
 		switch f, b := &c.Findings[g], c.backup; {
 		case c.backupHasMore(f):
+			if !f.Lost() {
+				o.Superseded = append(o.Superseded, f.Group)
+			}
 			c.usable[g], f.From, f.FromBackup, f.Index, f.Last = nil, "", true, 0, b.Until
 			size = OldSize{Rows: b.Bytes / uint64(b.Groups), Files: b.FileBytes / uint64(b.Groups), Disk: b.sizes(b.Groups)[g-1]}
 			o.Level = max(o.Level, b.Level)
@@ -208,7 +211,7 @@ func (c *OldCluster) backupHasMore(f *Finding) bool {
 		return false
 	}
 	backupIsNewer := !f.Last.IsZero() && c.backup.Until.After(f.Last.Add(backupLead))
-	return f.Lost() || backupIsNewer
+	return f.Lost() || backupIsNewer && !slices.Contains(c.backup.Damaged, f.Group)
 }
 
 // Startable reports whether the old cluster would work if the nodes of these directories were started.

@@ -54,6 +54,8 @@ func (p *Participant) Run(ctx context.Context, spec *Spec, send func(*Event) err
 	spec.Peers = slices.Compact(slices.Sorted(slices.Values(spec.Peers)))
 	events := &eventSender{write: send}
 	c := &coordinator{log: p.Logger, spec: spec, self: p, events: events}
+	c.acceptLoss = spec.AcceptLoss || spec.Recover && spec.DryRun
+	c.showLosses = func(losses []Loss) error { return events.send(&Event{Losses: losses}) }
 	ctx, cancel := context.WithCancel(ctx)
 	var reporting sync.WaitGroup
 	reporting.Go(func() {

@@ -15,8 +15,11 @@ var phases = []phase{
 	// recovery is unsafe, or may lose writes without the operator's consent.
 	{name: "examine", title: "examining the replicas of the old cluster", when: startsRecovery, leaves: nothing, run: (*coordinator).examineOldCluster},
 
-	// The coordinator assigns the Raft groups to the nodes and checks their free space, unless it resumes a saved plan. A dry run ends here.
+	// The coordinator assigns the Raft groups to the nodes and checks their free space, unless it resumes a saved plan.
 	{name: "plan", when: onWaitingNodes, leaves: nothing, run: (*coordinator).makePlan},
+
+	// The coordinator tells the operator if the backup's catalog shows damage that no other objects make up for. A dry run ends here.
+	{name: "announce-losses", when: knowsOfLosses, leaves: nothing, run: (*coordinator).announceKnownLosses},
 
 	// Every node saves the plan, starting with the first node. It discards what was written for another plan, and opens its stores.
 	{name: "begin", when: onWaitingNodes, leaves: savedPlan, run: (*coordinator).begin},
@@ -26,6 +29,10 @@ var phases = []phase{
 
 	// This replaces load if the number of groups changes. The nodes load each old group into a temporary store, only to report its slots.
 	{name: "survey", title: "reading the old Raft groups", when: changesGroups, leaves: journaledSteps, run: (*coordinator).survey},
+
+	// If the backup of a group is damaged, load or survey has combined what remains of it. The coordinator names what is lost, and stops
+	// unless the operator accepts that. Without that consent, the builders have not recorded those results.
+	{name: "confirm-losses", when: hasLosses, leaves: journaledSteps, run: (*coordinator).confirmLosses},
 
 	// First replicas that do not have exactly the latest copies of their slots are built again, row by row.
 	{name: "assemble", title: "assembling Raft groups", when: always, leaves: journaledSteps, run: (*coordinator).assemble},
@@ -96,6 +103,8 @@ func onWaitingNodes(c *coordinator) bool   { return c.spec != nil }
 func startsRecovery(c *coordinator) bool   { return onWaitingNodes(c) && c.spec.Recover && c.plan == nil }
 func keepsGroups(c *coordinator) bool      { return !c.plan.regroups() }
 func changesGroups(c *coordinator) bool    { return c.plan.regroups() }
+func knowsOfLosses(c *coordinator) bool    { return onWaitingNodes(c) && len(c.opened[0].Losses) > 0 }
+func hasLosses(c *coordinator) bool        { return len(c.report.Losses) > 0 }
 func hasLostSlots(c *coordinator) bool     { return c.lostSlots.Len() > 0 }
 func repeatsDeletions(c *coordinator) bool { return c.plan.Later != nil }
 

@@ -65,6 +65,7 @@ func (c *coordinator) assignSlots(results []Result) {
 			c.lostSlots.Add(shard.Slot(s))
 		}
 	}
+	c.collectDamage()
 }
 
 // assemble gives each Raft group the latest copies of its slots, unless it was loaded with exactly those.
@@ -120,6 +121,9 @@ func (c *coordinator) applyRouted(ctx context.Context) error {
 	return nil
 }
 
+// lostAdmin stands in for administrators whose accounts may be lost. Nobody can register this name.
+const lostAdmin chat.UserID = "(lost)"
+
 // reconcile only computes the patches. The groups apply them with their next request, when no other group reads them any longer.
 func (c *coordinator) reconcile(ctx context.Context) error {
 	layout := &Layout{Slots: c.slots}
@@ -140,6 +144,9 @@ func (c *coordinator) reconcile(ctx context.Context) error {
 		}
 	}
 	c.admin = cmp.Or(oldest, c.admin) // if the later changes removed every administrator, the next user to register must not become one
+	if c.admin.User == "" && hasLostSlots(c) {
+		c.admin.User = lostAdmin
+	}
 	return nil
 }
 

@@ -42,6 +42,7 @@ func normalize(message []byte) string {
 		m, _ := base64.StdEncoding.AppendDecode(nil, placementIn.FindSubmatch(field)[1]) // an error changes the hash
 		return hash(clusterID.ReplaceAll(m, []byte("$1")))
 	})
+	message = bytes.ReplaceAll(message, []byte(`"admin":"`+lostAdmin+`",`), nil) // the release let the next user become the administrator
 	message = randomValue.ReplaceAll(message, []byte("$1"))
 	message = clusterID.ReplaceAll(message, []byte("$1"))
 	return strings.ReplaceAll(string(longList.ReplaceAllFunc(message, hash)), `"`, "'")

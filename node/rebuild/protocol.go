@@ -76,6 +76,7 @@ type OpenReply struct {
 	Later      map[shard.GroupID]shard.SlotSet
 	Increments int
 	Notes      []string
+	Losses     []Loss `json:",omitempty"` // see [KnownLosses]; only from the first node
 }
 
 // RunRequest asks a builder for the result of a Raft group's last step. It lists all steps since the group was empty, so that the builder can

@@ -82,8 +82,8 @@ func TestLostGroup(t *testing.T) {
 	w.lost = []shard.GroupID{w.groupOf(string(u))}
 	r, groups := built(t, w, 0)
 	dump(t, groups)
-	if plan, _, err := datadir.ReadPlan(disk.OS, r.DataDir); plan.Admin != "" || err != nil {
-		t.Errorf("the first administrator is %q, %v, and his group is lost", plan.Admin, err)
+	if plan, _, err := datadir.ReadPlan(disk.OS, r.DataDir); plan.Admin != lostAdmin || err != nil {
+		t.Errorf("the first administrator is %q, %v, want one whose name nobody can register", plan.Admin, err)
 	}
 	home := newReplayer(groups[w.lost[0]-1])
 	b := home.state.Begin()

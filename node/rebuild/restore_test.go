@@ -125,7 +125,7 @@ func TestRefusals(t *testing.T) {
 				t.Fatal(err)
 			}
 			return t.Context()
-		}, chat.Corrupt, "g0002/000000.part is corrupt): restore from another copy"},
+		}, chat.Corrupt, "g0002/000000.part is corrupt), and restoring it would lose"},
 		{"newer level", func(t *testing.T, b *backup.Point, _ *Options) context.Context {
 			t.Helper()
 			b.Level = 1000

@@ -36,8 +36,8 @@ func (b *builder) dropScratch() (err error) {
 	return errors.Join(err, b.o.Disk.RemoveAll(b.scratchDir()))
 }
 
-// loadScratch replaces the content of the temporary store. The caller holds its lock.
-func (b *builder) loadScratch(ctx context.Context, src Source, h Holder) (s Survey, err error) {
+// loadScratch replaces the content of the temporary store. The caller holds its lock. For inHoles, see [builder.throughDetour].
+func (b *builder) loadScratch(ctx context.Context, src Source, h Holder, inHoles *nameSet) (s Survey, err error) {
 	if err := b.dropScratch(); err != nil {
 		return s, err
 	}
@@ -54,6 +54,11 @@ func (b *builder) loadScratch(ctx context.Context, src Source, h Holder) (s Surv
 	if err != nil {
 		return s, err
 	}
+	if h.Detour.Snapshot != "" {
+		if src, err = b.throughDetour(ctx, &h, state, inHoles); err != nil {
+			return s, err
+		}
+	}
 	if s, err = loadAndSurvey(ctx, until{src, h.Until}, state); err == nil {
 		b.scratch.group, b.scratch.holds = state, h
 	}
@@ -63,7 +68,11 @@ func (b *builder) loadScratch(ctx context.Context, src Source, h Holder) (s Surv
 func (b *builder) survey(ctx context.Context, g shard.GroupID) (Survey, error) {
 	b.scratch.mu.Lock()
 	defer b.scratch.mu.Unlock()
-	return b.loadScratch(ctx, b.src, Holder{Group: g})
+	survey, err := b.loadScratch(ctx, b.src, Holder{Group: g}, nil)
+	if b.canSalvage(err) {
+		return b.salvage(ctx, g)
+	}
+	return survey, err
 }
 
 // repeatDeletions reuses the store of later groups that the last request has left, unless another request has it.

@@ -45,13 +45,21 @@ func (s *session) openBackup(ctx context.Context, r *OpenRequest, out *OpenReply
 		return err
 	}
 	out.From, out.Extent, out.Increments, out.Notes = new(s.src.Origin()), point.Extent(), point.Increments, point.Warnings()
-	out.Points = point.Identity()
+	out.Points, s.point, s.o.AcceptLoss = point.Identity(), point, r.Spec.AcceptLoss
+	if r.Self == 0 {
+		losses, notes, err := KnownLosses(ctx, point)
+		if err != nil {
+			return err
+		}
+		out.Losses, out.Notes = losses, append(out.Notes, notes...)
+	}
 	if !r.Spec.repeatsDeletions() {
 		return nil
 	}
 	if s.later, err = point.LaterDeletions(ctx); err != nil {
 		return err
 	}
+	s.later.AcceptLoss = r.Spec.AcceptLoss
 	out.Points += " " + s.later.Identity()
 	out.Notes = append(out.Notes, s.later.Warnings()...)
 	out.Later, err = s.later.Groups()

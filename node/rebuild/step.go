@@ -48,11 +48,17 @@ type Result struct {
 	Files  FileReport       `json:",omitzero"`  // of filesStep
 }
 
+// hasLoss reports whether the step has found that a damaged backup cannot supply something.
+func (r *Result) hasLoss() bool {
+	return r.Survey.Damage != nil && len(r.Survey.Damage.Losses) > 0
+}
+
 // Survey describes an old Raft group.
 type Survey struct {
 	Level  fsm.Level
 	Moving bool       // its data ends during a slot move
 	Copies []SlotCopy // the slots that it gave away, and last those that it has
+	Damage *Damage    `json:",omitempty"` // nil unless the group was salvaged, in which case it is not loaded
 }
 
 // Admin is the administrator with the oldest account. The zero value means that there is none.
@@ -77,6 +83,9 @@ func (loadStep) effect() effect { return replacesGroup }
 
 func (s loadStep) take(ctx context.Context, b *builder, group *store.GroupState, tick *ticker) (Result, error) {
 	survey, err := loadAndSurvey(ctx, ticking{b.sourceOf(s.old), tick}, group)
+	if b.canSalvage(err) {
+		return b.salvageInstead(ctx, group)
+	}
 	if err != nil {
 		return Result{}, err
 	}

@@ -110,7 +110,7 @@ func TestPartsOfOthers(t *testing.T) {
 	if err := os.Remove(one); err != nil {
 		t.Fatal(err)
 	}
-	_, err = open(t, dir, Options{}).Point(t.Context(), newest)
+	err = must(open(t, dir, Options{}).Point(t.Context(), newest)).Snapshot(t.Context(), 1, io.Discard)
 	wantError(t, err, chat.Corrupt, partName("g0001", 0)+" is missing")
 }
 

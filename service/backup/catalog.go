@@ -1,10 +1,11 @@
 package backup
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 )
 
@@ -14,14 +15,18 @@ type Full struct {
 	Path        string
 	Manifest          // zero if the manifest could not be read
 	Interrupted bool  // true if there is no manifest: the backup is in progress or was interrupted
-	Fault       error // why the backup cannot be restored even though it has a manifest
+	Fault       error // why the backup cannot be restored completely by itself, although it was completed
 
 	objects     []object
+	accepted    bool // see [Full.hasManifest]
 	lacksTables bool // Fault concerns only shared tables, so the manifest and the parts are usable
 }
 
-// Complete reports whether every part and table listed in the manifest exists and has the recorded size.
+// Complete reports whether every part and table listed in the manifest exists, and is not known to be damaged.
 func (f *Full) Complete() bool { return !f.Interrupted && f.Fault == nil }
+
+// hasManifest reports whether the manifest has been read and is valid for the repository. The objects that it lists may be damaged.
+func (f *Full) hasManifest() bool { return f.accepted }
 
 func (f *Full) dir() string { return fullDir + f.Name + "/" }
 
@@ -83,35 +88,63 @@ func (p *Repository) listFulls(ctx context.Context) (all []*Full, err error) {
 	return all, err
 }
 
-// readManifest loads the manifest of a full backup into f. Corruption is recorded in f.Fault and is not returned as an error.
+// readManifest loads the manifest of a full backup into f, or else its copy. Corruption is recorded in f.Fault and is not returned as an error.
 func (p *Repository) readManifest(ctx context.Context, l repoConfig, f *Full) error {
-	at := slices.IndexFunc(f.objects, func(o object) bool { return o.name == f.dir()+manifestFile })
-	if at < 0 { // the listing may be incomplete, and skipping this backup would silently restore an older state
-		o, err := p.objects.stat(ctx, f.dir()+manifestFile)
-		if f.Interrupted = o == nil; f.Interrupted {
+	for _, name := range []string{manifestFile, manifestCopyFile} {
+		o, err := p.findInFull(ctx, f, name)
+		if err != nil {
 			return err
 		}
-		if f.objects, err = p.objects.list(ctx, f.dir()); err != nil { // the backup may have been completed since the first listing
+		if o == nil {
+			continue
+		}
+		err = p.loadManifest(ctx, l, f, o)
+		if err != nil && !isCorruption(err) {
 			return err
 		}
-		at, f.objects = len(f.objects), append(f.objects, *o)
+		if _, isDamage := damageIn(err); !isDamage { // the copy would be no better
+			f.Fault, f.accepted = err, err == nil
+			return nil
+		}
+		f.Fault = cmp.Or(f.Fault, err)
 	}
-	text, err := p.get(ctx, f.objects[at].name, 0, min(f.objects[at].size, manifestBytesMax))
-	if err == nil {
-		f.Manifest, err = DecodeManifest(text)
+	f.Interrupted = f.Fault == nil
+	return nil
+}
+
+// findInFull returns an object in the directory of a full backup, or nil.
+func (p *Repository) findInFull(ctx context.Context, f *Full, name string) (*object, error) {
+	if at := slices.IndexFunc(f.objects, func(o object) bool { return o.name == f.dir()+name }); at >= 0 {
+		return &f.objects[at], nil
 	}
+	// The listing may be incomplete, and skipping this backup would silently restore an older state.
+	o, err := p.objects.stat(ctx, f.dir()+name)
+	if o == nil {
+		return nil, err
+	}
+	if f.objects, err = p.objects.list(ctx, f.dir()); err != nil { // the backup may have been completed since the first listing
+		return nil, err
+	}
+	f.objects = append(f.objects, *o)
+	return o, nil
+}
+
+func (p *Repository) loadManifest(ctx context.Context, l repoConfig, f *Full, o *object) error {
+	text, err := p.get(ctx, o.name, 0, min(o.size, manifestBytesMax))
+	if err != nil {
+		return err
+	}
+	f.Manifest, err = DecodeManifest(text)
 	switch {
+	case errors.Is(err, errManifest):
+		return damagef(o.name, "is corrupt")
 	case err != nil:
+		return err
 	case f.Cluster != l.Cluster || isEncrypted(f.Format) != l.encrypted():
-		err = corruptf("the backup is from cluster %s in format %d, but %s specifies cluster %s and format %d",
+		return corruptf("the backup is from cluster %s in format %d, but %s specifies cluster %s and format %d",
 			f.Cluster, f.Format, configFile, l.Cluster, l.Format)
-	default:
-		err = f.checkParts()
 	}
-	if isCorruption(err) {
-		f.Fault, err = err, nil
-	}
-	return err
+	return nil
 }
 
 // Catalog lists the backups in a repository.
@@ -123,6 +156,8 @@ type Catalog struct {
 
 	config repoConfig
 	drafts []object // temporary files of incremental backups that were never committed
+
+	damaged map[string]error // the objects whose damage is known without reading them; see [Repository.findDamage]
 }
 
 // List returns the catalog of the repository. It reads only manifests and object names, so it needs no secret key.
@@ -143,13 +178,13 @@ func (p *Repository) catalog(ctx context.Context, l repoConfig) (c *Catalog, err
 	err = inOrder(ctx, objectsInFlight, c.Fulls,
 		func(ctx context.Context, f *Full) (struct{}, error) { return struct{}{}, p.readManifest(ctx, l, f) },
 		func(_ *Full, _ struct{}, err error) error { return err })
-	if err == nil {
-		err = p.findLostTables(ctx, c.Fulls)
-	}
 	if err != nil {
 		return nil, err
 	}
 	list, err := p.objects.list(ctx, logDir)
+	if err != nil {
+		return nil, err
+	}
 	for _, o := range list {
 		if inc, ok := incrementOf(o); ok {
 			c.Increments = append(c.Increments, inc)
@@ -157,30 +192,7 @@ func (p *Repository) catalog(ctx context.Context, l repoConfig) (c *Catalog, err
 			c.drafts = append(c.drafts, o)
 		}
 	}
-	return c, err
-}
-
-// findLostTables sets the fault of the backups whose tables are missing or have the wrong size.
-func (p *Repository) findLostTables(ctx context.Context, fulls []*Full) error {
-	list := sync.OnceValues(func() (map[string]int64, error) {
-		all, err := p.objects.list(ctx, tablesDir)
-		return sizesOf(all), err
-	})
-	for _, f := range fulls {
-		if !f.Complete() || f.Layout() != LayoutTables {
-			continue
-		}
-		sizes, err := list()
-		if err == nil {
-			err = p.hasTables(ctx, &f.Manifest, sizes)
-		}
-		if isCorruption(err) {
-			f.Fault, f.lacksTables = err, true
-		} else if err != nil {
-			return err
-		}
-	}
-	return nil
+	return c, p.findDamage(ctx, c)
 }
 
 // newest returns the latest complete full backup, or nil if there is none.

@@ -7,6 +7,8 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -29,6 +31,9 @@ const restoreDevice chat.DeviceID = "restore"
 // finds the deletions by comparing the restored state with the latest state in the repository. The log alone is not enough: it does not
 // record which commands were rejected, and it may have gaps (ADR 0064).
 type Deletions struct {
+	// AcceptLoss lets [Deletions.Repeat] go on if it finds the latest state of a Raft group damaged. It then notes what will reappear.
+	AcceptLoss bool
+
 	restored *Point
 	newest   *Point // nil if the restore point is the latest one
 	warnings []string
@@ -66,8 +71,8 @@ type Amendment struct {
 	Seen map[shard.GroupID]shard.SlotSet
 }
 
-// LaterDeletions prepares to reapply the deletions made after the restore point. If a later incremental backup is corrupt, the deletions in
-// that backup and all later backups are skipped; see [Deletions.Warnings].
+// LaterDeletions prepares to reapply the deletions made after the restore point. If a later incremental backup is missing or has a corrupt
+// header, the Raft groups that had entries in it skip the deletions from there on; see [Deletions.Warnings].
 func (pt *Point) LaterDeletions(ctx context.Context) (*Deletions, error) {
 	p, d := pt.repo, &Deletions{restored: pt}
 	newest, err := p.plan(ctx, pt.catalog, time.Time{})
@@ -81,10 +86,19 @@ func (pt *Point) LaterDeletions(ctx context.Context) (*Deletions, error) {
 	if err != nil {
 		return nil, cannotCompare(err)
 	}
+	for i := range newest.groups {
+		if g := &newest.groups[i]; g.broken != nil {
+			d.warnings = append(d.warnings, reappearsText(shard.GroupID(i+1), g.until, g.broken))
+		}
+	}
 	if newest.Base != pt.Base || newest.Increments > 0 {
 		d.newest = newest
 	}
 	return d, nil
+}
+
+func reappearsText(g shard.GroupID, after time.Time, why error) string {
+	return fmt.Sprintf("in Raft group %d, data that was deleted and access that was revoked after %s will reappear, because %v", g, FormatTime(after), why)
 }
 
 func cannotCompare(err error) error {
@@ -149,22 +163,17 @@ func (d *Deletions) Repeat(ctx context.Context, state *store.GroupState, how *Re
 // move began to block writes. The backed-up log of the receiving group may end too early to contain that data.
 func (r *repeating) repeatFrom(ctx context.Context, g shard.GroupID, later *LaterState) error {
 	if later.reusable != g {
-		if err := later.open(g); err != nil {
-			return err
-		}
-		var seen uint64 // ID of the last move whose frozen slots were examined
-		err := r.newest.build(ctx, later.group, func(h *fsm.SlotOwnership, timeMS int64) error {
-			if h == nil || h.Step != fsm.Frozen || h.Move == seen || timeMS < r.restored.untilOf(g).UnixMilli() {
-				return nil
+		err := r.load(ctx, r.newest, g, later)
+		if isCorruption(err) {
+			var latest *Point
+			if latest, err = r.latestIntact(ctx, g); latest == nil {
+				return err
 			}
-			seen = h.Move
-			return r.repeatSlots(ctx, later.group, h.Slots, h.Slots)
-		})
+			err = r.load(ctx, latest, g, later)
+			later.reusable = 0 // each restored group decides whether that state is late enough for it
+		}
 		if err != nil {
 			return cannotCompare(err)
-		}
-		if seen == 0 {
-			later.reusable = g
 		}
 	}
 	newest := later.group
@@ -176,6 +185,51 @@ func (r *repeating) repeatFrom(ctx context.Context, g shard.GroupID, later *Late
 		return err
 	}
 	return r.repeatSlots(ctx, newest, shard.AllSlots(), mapped[g])
+}
+
+// load builds the state that Raft group g has at a restore point. On the way, it repeats the deletions in the slots that g hands over.
+func (r *repeating) load(ctx context.Context, from *Point, g shard.GroupID, later *LaterState) error {
+	if err := later.open(g); err != nil {
+		return err
+	}
+	var seen uint64 // ID of the last move whose frozen slots were examined
+	err := from.build(ctx, later.group, func(h *fsm.SlotOwnership, timeMS int64) error {
+		if h == nil || h.Step != fsm.Frozen || h.Move == seen || timeMS < r.restored.untilOf(g).UnixMilli() {
+			return nil
+		}
+		seen = h.Move
+		return r.repeatSlots(ctx, later.group, h.Slots, h.Slots)
+	})
+	if err == nil && seen == 0 {
+		later.reusable = g
+	}
+	return err
+}
+
+// latestIntact returns a restore point with the latest undamaged state of Raft group g, whose latest state is damaged. It returns nil if no
+// such state is later than the restored one: comparing with an earlier state would bring back replaced passwords and secrets.
+func (r *repeating) latestIntact(ctx context.Context, g shard.GroupID) (*Point, error) {
+	s, err := r.newest.Salvage(ctx, g, WholeChains)
+	if err != nil {
+		return nil, cannotCompare(err)
+	}
+	var best Piece
+	if len(s.Pieces) > 0 {
+		best = s.Pieces[0]
+	}
+	restoredUntil := r.restored.untilOf(g)
+	warned := best.Last >= r.newest.groups[g-1].index // see [Deletions.Warnings]
+	if !best.Complete && !warned {
+		text := reappearsText(g, slices.MaxFunc([]time.Time{best.Until, restoredUntil}, time.Time.Compare), errors.New(strings.Join(s.Causes, "; ")))
+		if !r.AcceptLoss {
+			return nil, chat.Plain(opRead, chat.Corrupt, text+": put back an intact copy and run the command again, or add --accept-loss", nil)
+		}
+		r.note(text)
+	}
+	if !best.Complete && !best.Until.After(restoredUntil) {
+		return nil, nil
+	}
+	return r.newest.Through(ctx, g, best.Detour)
 }
 
 // repeatSlots finds the deletions and revocations in `state`, a later backed-up state, and applies them again to the restored Raft group.

@@ -191,7 +191,7 @@ func TestTwoFollowersAndAClockThatIsSetBack(t *testing.T) {
 	s.wantIntact()
 }
 
-// TestMissingIncrement: it shows, and what the error advises works.
+// TestMissingIncrement removes an incremental backup. That shows, and costs only the Raft group that had entries in it.
 func TestMissingIncrement(t *testing.T) {
 	s := newScene(t, 2, t.TempDir(), Options{})
 	s.full()
@@ -207,17 +207,20 @@ func TestMissingIncrement(t *testing.T) {
 	if err := os.Remove(s.objects.locate(list[1].name)); err != nil {
 		t.Fatal(err)
 	}
-	_, err := s.Point(t.Context(), newest)
-	wantError(t, err, chat.Corrupt, "of Raft group 1 are missing before "+list[2].name)
+	pt := must(s.Point(t.Context(), newest))
+	wantError(t, pt.Snapshot(t.Context(), 1, io.Discard), chat.Corrupt, "of Raft group 1 are missing before "+list[2].name)
 	if v := must(s.Verify(t.Context())); len(v.Faults) != 1 {
 		t.Errorf("verify finds %q", v.Faults)
 	}
-	_, advice, _ := strings.Cut(err.Error(), "--at ")
-	pt, state := s.restore(must(time.Parse(time.RFC3339, strings.Fields(advice)[0])))
-	if got := s.content(state); strings.Fields(got)[0] != strings.Fields(before)[0] || pt.Until.After(list[0].Time) {
-		t.Errorf("the groups are %s until %s, want the first of %s until %s", got, pt.Until, before, list[0].Time)
+	rest := must(pt.Salvage(t.Context(), 1, AllPieces)).Pieces[0]
+	got := strings.Fields(s.content(s.build(must(pt.Through(t.Context(), 1, rest.Detour)))))
+	want := []string{strings.Fields(before)[0], strings.Fields(s.content(s.State))[1]}
+	if !slices.Equal(got, want) || rest.Complete || rest.Until.After(list[0].Time) {
+		t.Errorf("the groups are %s, the first until %s, want %s until %s", got, rest.Until, want, list[0].Time)
 	}
-	must(pt.LaterDeletions(t.Context()))
+	if later := must(must(s.Point(t.Context(), list[0].Time)).LaterDeletions(t.Context())); len(later.Warnings()) != 1 {
+		t.Errorf("a restore of an earlier time warns of %q, want the deletions in the first group", later.Warnings())
+	}
 
 	s.full()
 	s.wantRestored(newest, s.content(s.State))

@@ -28,7 +28,8 @@ const (
 type Increment struct {
 	Time      time.Time // when the incremental backup was written
 	Bytes     int64
-	Truncated bool // true if the object's size differs from the size recorded in its name
+	Truncated bool  // true if the object's size differs from the size recorded in its name
+	Fault     error // the damage that is known without reading the object
 
 	object
 }
@@ -83,7 +84,8 @@ type section struct {
 
 	Snapshot *snapshot `json:"snapshot,omitempty"`
 
-	at stored // location of the segment in the repository
+	at     stored    // location of the segment in the repository
+	before time.Time // in a [chain], the time that the chain reaches without this section
 }
 
 // snapshot is the full state of a Raft group whose log was truncated before the backup could read it.
@@ -182,7 +184,7 @@ func (p *Repository) readSegment(ctx context.Context, s *section) (tail.Segment,
 	}
 	segment, err := tail.Decode(plain)
 	if err != nil || segment.Group != s.Group || segment.After != s.After || segment.Last != s.Last {
-		return tail.Segment{}, corruptf("the data of Raft group %d in %s does not match its header", s.Group, s.at.name)
+		return tail.Segment{}, damagef(s.at.name, "has data of Raft group %d that does not match its header", s.Group)
 	}
 	return segment, nil
 }

@@ -183,6 +183,11 @@ func (s *scene) restore(at time.Time) (*Point, *store.State) {
 	if err != nil {
 		s.t.Fatal(err)
 	}
+	return pt, s.build(pt)
+}
+
+func (s *scene) build(pt *Point) *store.State {
+	s.t.Helper()
 	state := must(store.OpenState(s.t.TempDir(), store.StateOptions{CacheBytes: 1 << 20, BufferBytes: 1 << 20}))
 	s.t.Cleanup(func() { state.Close() })
 	for g := range s.convs {
@@ -190,7 +195,7 @@ func (s *scene) restore(at time.Time) (*Point, *store.State) {
 			s.t.Fatal(err)
 		}
 	}
-	return pt, state
+	return state
 }
 
 // wantRestored compares the state of a moment, and gives the contents of its files and previews.

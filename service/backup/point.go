@@ -1,28 +1,27 @@
 package backup
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
-	"io/fs"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/service/backup/tail"
-	"github.com/chatnode/chatnode/service/files"
 	"github.com/chatnode/chatnode/shard"
 )
 
 // Point is a restore point: the cluster's state at a point in time. For each Raft group, it consists of a snapshot and the log
-// entries that follow it.
+// entries that follow it. It is selected from the manifests and the headers of the incremental backups alone, so its other objects may turn
+// out to be damaged; see [Point.Salvage].
 type Point struct {
 	Base        *Full
 	Increments  int       // number of incremental backups applied on top of Base
-	Until       time.Time // every write acknowledged before this time is included
+	Until       time.Time // every write acknowledged before this time is included, unless objects are damaged
 	Level       uint32
 	Bytes       uint64   // approximate size of the rows
 	DiskBytes   []uint64 // approximate size of each Raft group's tables once it is restored, starting with group 1
@@ -35,22 +34,12 @@ type Point struct {
 	repo    *Repository
 	catalog *Catalog
 	at      time.Time // requested time; zero for the latest
-	groups  []groupPoint
+	groups  []chain
 	keys    map[string]*Key // by key ID; "" stands for unencrypted data
 	salts   []salt
-
-	listed  sync.Once
-	noFiles bool // the backups were taken without attachments
-}
-
-// groupPoint describes how to restore one Raft group.
-type groupPoint struct {
-	snapshot Group
-	stream   stream
-	sections []section
-	index    uint64    // last log index that the snapshot and the incremental backups cover
-	until    time.Time // like Point.Until, for this group
-	done     bool      // true if later incremental backups are not needed for this group
+	files   *pointFiles
+	earlier *earlierPoints
+	skipped error // the damage for which a later full backup is not used
 }
 
 // Point returns the restore point at the given time, or the latest one before it. The zero time selects the latest restore point. Point
@@ -110,40 +99,49 @@ func (pt *Point) unlock() error {
 		}
 		pt.salts = append(pt.salts, s)
 	}
+	// A Raft group that falls back to an earlier backup may refer to attachments that are stored only under that backup's key.
+	for _, f := range pt.catalog.Fulls {
+		if f.Key == nil || slices.ContainsFunc(pt.salts, func(s salt) bool { return s.id() == f.Key.ID }) {
+			continue
+		}
+		if s, err := pt.repo.openKey(f.Key); err == nil {
+			pt.salts = append(pt.salts, s)
+		}
+	}
 	return nil
 }
 
-// plan selects the backups for a restore point. It needs no secret key. If two full backups ran concurrently, the incremental backups may
-// continue only from the earlier one, so plan falls back to the earlier full backup.
+// plan selects the backups for a restore point: the latest full backup that has a manifest, and the incremental backups that follow it. It
+// needs no secret key.
 func (p *Repository) plan(ctx context.Context, c *Catalog, at time.Time) (*Point, error) {
 	var cut []string
-	var failed error
-	for _, f := range slices.Backward(c.Fulls) {
+	var unreadable *Full // the latest backup whose manifest is damaged
+	for i, f := range slices.Backward(c.Fulls) {
+		_, isDamaged := damageIn(f.Fault)
 		switch {
 		case !at.IsZero() && f.Time().After(at):
-			continue
 		case f.Interrupted:
 			cut = append(cut, f.Name)
-			continue
-		case failed != nil && (f.Fault != nil || len(cut) > 0):
-			return nil, failed
-		case f.Fault != nil:
-			return nil, explainCorruptFull(f, f.Fault)
-		}
-		pt, err := p.planFrom(ctx, c, f, at)
-		switch {
-		case err == nil:
+		case f.hasManifest():
+			pt, err := p.planFromEither(ctx, c, i, at)
+			if err != nil {
+				return nil, err
+			}
 			pt.Interrupted = cut
+			if unreadable != nil {
+				pt.fallShortOf(unreadable)
+			}
 			return pt, nil
-		case failed != nil:
-			return nil, failed
-		case !isCorruption(err):
-			return nil, err
+		case isDamaged:
+			unreadable = cmp.Or(unreadable, f)
+		default: // for example, it needs a newer version
+			return nil, chat.Plain(opRead, chat.Corrupt, fmt.Sprintf(
+				"cannot restore the backup %s (%v): restore from another copy, or move this backup away to restore the previous one", f.Path, f.Fault), f.Fault)
 		}
-		failed = err
 	}
-	if failed != nil {
-		return nil, failed
+	if unreadable != nil {
+		return nil, chat.Plain(opRead, chat.Corrupt, fmt.Sprintf(
+			"cannot restore the backup %s (%v), and there is no earlier one: restore from another copy", unreadable.Path, unreadable.Fault), unreadable.Fault)
 	}
 	if i := slices.IndexFunc(c.Fulls, (*Full).Complete); i >= 0 {
 		return nil, newError(opRead, chat.NotFound, "the backups in %s begin after the requested time: the earliest restore point is %s",
@@ -158,15 +156,6 @@ func (p *Repository) plan(ctx context.Context, c *Catalog, at time.Time) (*Point
 
 // FormatTime formats a time in the form that --at accepts.
 func FormatTime(t time.Time) string { return t.UTC().Format("2006-01-02T15:04:05.000Z") }
-
-// explainCorruptFull wraps a corruption error of a full backup with advice on how to restore the previous backup.
-func explainCorruptFull(f *Full, why error) error {
-	if !isCorruption(why) {
-		return why
-	}
-	return chat.Plain(opRead, chat.Corrupt, fmt.Sprintf(
-		"cannot restore the backup %s (%v): restore from another copy, or move this backup away to restore the previous one", f.Path, why), why)
-}
 
 // endsEarly is wrapped in the error returned when incremental backups can be restored only up to a certain time.
 type endsEarly struct {
@@ -188,11 +177,38 @@ func (p *Repository) explainCorruptIncrement(at time.Time, why error) error {
 		p, why, FormatTime(end.before)), end)
 }
 
+// planFromEither plans from the full backup at an index of the catalog, or from the one before it if only that one is continued by the
+// incremental backups. This happens if the two ran concurrently.
+func (p *Repository) planFromEither(ctx context.Context, c *Catalog, i int, at time.Time) (*Point, error) {
+	pt, err := p.planFrom(ctx, c, c.Fulls[i], at)
+	isBroken := isCorruption(err) || err == nil && pt.broken() != nil
+	if !isBroken {
+		return pt, err
+	}
+	for _, f := range slices.Backward(c.Fulls[:i]) {
+		if !at.IsZero() && f.Time().After(at) {
+			continue
+		}
+		if !f.hasManifest() {
+			break
+		}
+		if other, err := p.planFrom(ctx, c, f, at); err == nil && other.broken() == nil {
+			return other, nil
+		}
+		break
+	}
+	return pt, err
+}
+
 func (p *Repository) planFrom(ctx context.Context, c *Catalog, base *Full, at time.Time) (*Point, error) {
-	pt := &Point{Base: base, Level: base.Level, Files: base.Files, repo: p, catalog: c, at: at, keys: map[string]*Key{}}
+	pt := &Point{
+		Base: base, Level: base.Level, Files: base.Files,
+		repo: p, catalog: c, at: at, keys: map[string]*Key{}, files: new(pointFiles), earlier: new(earlierPoints),
+	}
 	pt.use(base.Key)
-	for i, g := range base.Groups {
-		pt.groups = append(pt.groups, groupPoint{snapshot: g, stream: base.stream(&base.Groups[i]), index: g.Index, until: base.Started})
+	pt.files.addList(base.dir(), base.Names)
+	for _, g := range base.Groups {
+		pt.groups = append(pt.groups, base.chain(g.Group))
 	}
 	first, err := p.firstIncrementAfter(ctx, c, base)
 	if err != nil {
@@ -206,8 +222,14 @@ func (p *Repository) planFrom(ctx context.Context, c *Catalog, base *Full, at ti
 		if err == nil {
 			err = pt.add(inc, h, late)
 		}
-		if late && isCorruption(err) || !slices.ContainsFunc(pt.groups, func(g groupPoint) bool { return !g.done }) {
+		if late && isCorruption(err) || !slices.ContainsFunc(pt.groups, func(g chain) bool { return !g.done }) {
 			return errStopFetching
+		}
+		if _, isDamage := damageIn(err); isDamage { // the next header shows which Raft groups had entries in it
+			for i := range pt.groups {
+				pt.groups[i].breakOff(err)
+			}
+			return nil
 		}
 		return p.explainCorruptIncrement(inc.Time, err)
 	})
@@ -224,6 +246,30 @@ func (p *Repository) planFrom(ctx context.Context, c *Catalog, base *Full, at ti
 		pt.DiskBytes = append(pt.DiskBytes, g.snapshot.diskBytes()+logged)
 	}
 	return pt, err
+}
+
+// fallShortOf records that the Raft groups lack writes unless incremental backups have brought them up to a full backup that cannot be read.
+func (pt *Point) fallShortOf(unreadable *Full) {
+	pt.skipped = unreadable.Fault
+	for i := range pt.groups {
+		g := &pt.groups[i]
+		if g.until.Before(unreadable.Time()) || g.until.Equal(pt.Base.Started) {
+			g.broken = cmp.Or(g.broken, unreadable.Fault)
+		}
+	}
+}
+
+// damage returns the first known damage that the restore point has to work around, or nil.
+func (pt *Point) damage() error { return cmp.Or(pt.skipped, pt.Base.Fault, pt.broken()) }
+
+// broken returns why the first Raft group whose chain is broken ends early, or nil.
+func (pt *Point) broken() error {
+	for i := range pt.groups {
+		if err := pt.groups[i].broken; err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // diskBytes estimates the size of the tables that a snapshot becomes. Their small blocks compress less than its parts do.
@@ -264,7 +310,7 @@ func (pt *Point) add(inc Increment, h *header, late bool) error {
 		return corruptf("%s does not continue the backup %s, because a data directory was rolled back", inc.name, pt.Base.Name)
 	}
 	for len(pt.groups) < len(h.Groups) { // a new group owned no slots at the time of the previous incremental backup
-		pt.groups = append(pt.groups, groupPoint{until: pt.reached()})
+		pt.groups = append(pt.groups, chain{until: pt.reached()})
 	}
 	misdated := pt.misdated(h)
 	for i := len(h.Groups); i < len(pt.groups) && !misdated; i++ { // a group that this increment does not list owned no slots yet
@@ -284,17 +330,18 @@ func (pt *Point) add(inc Increment, h *header, late bool) error {
 			g.done = true
 			continue
 		case s.After > g.index && s.Snapshot == nil:
-			return corruptf("log entries %d to %d of Raft group %d are missing before %s", g.index+1, s.After, s.Group, inc.name)
+			g.strand(s, corruptf("log entries %d to %d of Raft group %d are missing before %s", g.index+1, s.After, s.Group, inc.name))
+			continue
 		case s.Snapshot != nil:
-			g.snapshot, g.stream, g.sections = s.Snapshot.Group, stream{s.Snapshot.dir(), s.Snapshot.Parts, h.Key != nil}, nil
-			g.index, used = s.Last, true
+			g.restart(s.Snapshot, h.Key)
+			pt.files.addList(s.Snapshot.dir(), s.Snapshot.Names)
+			used = true
 		default:
-			g.index, used = s.Last, true
-			if s.Bytes > 0 {
-				g.sections = append(g.sections, s)
-				g.done = misdated && late // [Point.Tail] stops at these entries
-			}
+			g.extend(s)
+			g.done = s.Bytes > 0 && misdated && late // [Point.Tail] stops at these entries
+			used = true
 		}
+		g.mend()
 		if s.Current && !misdated {
 			g.reach(h, pt.at)
 		}
@@ -302,6 +349,7 @@ func (pt *Point) add(inc Increment, h *header, late bool) error {
 	if used {
 		pt.Increments, pt.Level = pt.Increments+1, max(pt.Level, h.Level)
 		pt.Files.add(h.Files)
+		pt.files.addNames(h.Names)
 		pt.use(h.Key)
 	}
 	return nil
@@ -313,17 +361,14 @@ func (pt *Point) misdated(h *header) bool {
 	return started.After(now) && started.After(pt.at) && !now.Before(pt.Base.Started) // otherwise this machine's clock may be behind
 }
 
-// reach records that the restored state of this Raft group includes every write acknowledged before the incremental backup with the header
-// h started.
-func (g *groupPoint) reach(h *header, at time.Time) {
-	if !g.done && h.Started.After(g.until) {
-		g.until, g.done = h.Started, !at.IsZero() && h.Started.After(at)
-	}
-}
-
-// reached returns the time up to which this restore point contains all writes of all Raft groups.
+// reached returns the time up to which this restore point contains all writes. It leaves out the Raft groups whose chains are broken, unless
+// all are, because their losses are reported separately.
 func (pt *Point) reached() time.Time {
-	return slices.MinFunc(pt.groups, func(a, b groupPoint) int { return a.until.Compare(b.until) }).until
+	groups := slices.DeleteFunc(slices.Clone(pt.groups), func(g chain) bool { return g.broken != nil })
+	if len(groups) == 0 {
+		groups = pt.groups
+	}
+	return slices.MinFunc(groups, func(a, b chain) int { return a.until.Compare(b.until) }).until
 }
 
 // untilOf is like [Point.Until] for one Raft group.
@@ -351,6 +396,12 @@ func (pt *Point) Warnings() (all []string) {
 	if len(pt.Interrupted) > 0 {
 		all = append(all, pt.Base.Name+" is used, because these newer backups are incomplete: "+strings.Join(pt.Interrupted, ", "))
 	}
+	if pt.skipped != nil {
+		all = append(all, fmt.Sprintf("%s is used instead of a newer backup, because %v", pt.Base.Name, pt.skipped))
+	}
+	if n := pt.catalog.DamagedFiles(); n > 0 {
+		all = append(all, fmt.Sprintf("%d attachments or previews in the destination are known to be damaged, and the restore may need them", n))
+	}
 	if len(pt.OpenGaps) > 0 {
 		all = append(all, OpenGapsText(pt.OpenGaps, pt.Until))
 	}
@@ -369,23 +420,37 @@ func OpenGapsText(groups []shard.GroupID, until time.Time) string {
 // Groups returns the number of Raft groups that the cluster had.
 func (pt *Point) Groups() int { return len(pt.groups) }
 
-// Has reports whether this restore point includes a snapshot of the Raft group g. A group that had just been created at that time may have
-// no snapshot, in which case it held no data.
+// Has reports whether the Raft group g has data at this restore point. A group that had just been created at that time may have no
+// snapshot, in which case it held no data.
 func (pt *Point) Has(g shard.GroupID) bool {
-	return int(g) <= len(pt.groups) && pt.groups[g-1].snapshot.Index > 0
+	if int(g) > len(pt.groups) {
+		return false
+	}
+	return pt.groups[g-1].snapshot.Index > 0 || pt.groups[g-1].broken != nil
+}
+
+// IsDamage reports whether an error of [Point.Snapshot] or [Point.Tail] is due to the content of the repository, so that only [Point.Salvage]
+// can help. Other errors may pass.
+func IsDamage(err error) bool { return isCorruption(err) }
+
+func (pt *Point) explainDamage(g shard.GroupID, why error) error {
+	if !isCorruption(why) {
+		return why
+	}
+	return chat.Plain(opRead, chat.Corrupt, fmt.Sprintf("cannot restore the backup of Raft group %d in %s: %v", g, pt.repo, why), why)
 }
 
 // Snapshot writes the snapshot stream of a Raft group. After an error, the stream is incomplete and must be discarded.
-func (pt *Point) Snapshot(ctx context.Context, g shard.GroupID, to io.Writer) error {
-	if snap := &pt.groups[g-1].snapshot; snap.Tables != nil {
-		return explainCorruptFull(pt.Base, pt.repo.copyTables(ctx, pt.Base, snap, to))
+func (pt *Point) Snapshot(ctx context.Context, g shard.GroupID, to io.Writer) (err error) {
+	switch c := &pt.groups[g-1]; {
+	case c.broken != nil:
+		err = c.broken
+	case c.snapshot.Tables != nil:
+		err = pt.repo.copyTables(ctx, c, to)
+	default:
+		err = pt.repo.copyStream(ctx, c.stream, to)
 	}
-	s := pt.groups[g-1].stream
-	err := pt.repo.copyStream(ctx, s, to)
-	if s.dir == pt.Base.dir() {
-		return explainCorruptFull(pt.Base, err)
-	}
-	return pt.repo.explainCorruptIncrement(time.UnixMilli(pt.groups[g-1].snapshot.TimeMS), err)
+	return pt.explainDamage(g, err)
 }
 
 // Tail calls the function `apply` for each log entry that follows a Raft group's snapshot. The argument `after` must be the snapshot's
@@ -393,14 +458,13 @@ func (pt *Point) Snapshot(ctx context.Context, g shard.GroupID, to io.Writer) er
 func (pt *Point) Tail(ctx context.Context, id shard.GroupID, after uint64, apply func(tail.Entry) error) error {
 	g := &pt.groups[id-1]
 	if after != g.snapshot.Index {
-		return explainCorruptFull(pt.Base, corruptf("the snapshot of Raft group %d does not match the manifest", id))
+		return pt.explainDamage(id, corruptf("its snapshot does not match the manifest"))
 	}
 	return inOrder(ctx, objectsInFlight, g.sections,
 		func(ctx context.Context, s section) (tail.Segment, error) { return pt.repo.readSegment(ctx, &s) },
-		func(s section, segment tail.Segment, err error) error {
+		func(_ section, segment tail.Segment, err error) error {
 			if err != nil {
-				inc, _ := incrementOf(object{name: s.at.name})
-				return pt.repo.explainCorruptIncrement(inc.Time, err)
+				return pt.explainDamage(id, err)
 			}
 			for _, e := range segment.Entries {
 				if e.Index <= after { // increments may overlap each other and the snapshot
@@ -416,28 +480,4 @@ func (pt *Point) Tail(ctx context.Context, id shard.GroupID, after uint64, apply
 			}
 			return nil
 		})
-}
-
-// OpenFile opens an attachment or its preview. It returns [fs.ErrNotExist] if the backup does not contain the file, and an error with the
-// code `corrupt` if the file is corrupt.
-func (pt *Point) OpenFile(ctx context.Context, c files.Copy) (io.ReadCloser, error) {
-	pt.listed.Do(func() {
-		if pt.Files.Bytes == 0 {
-			hasFiles, err := pt.repo.hasObjects(ctx, filesDir)
-			pt.noFiles = err == nil && !hasFiles
-		}
-	})
-	if pt.noFiles {
-		return nil, fs.ErrNotExist
-	}
-	for _, s := range pt.salts {
-		o, err := pt.repo.objects.stat(ctx, s.nameOf(c))
-		if err != nil {
-			return nil, err
-		}
-		if o != nil {
-			return pt.repo.openFile(ctx, *o, s)
-		}
-	}
-	return nil, fs.ErrNotExist
 }

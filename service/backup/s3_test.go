@@ -147,6 +147,5 @@ func TestRestoreDoesNotTrustListings(t *testing.T) {
 	}
 	first := must(s.List(t.Context())).Increments[0].name
 	s.objects = incompleteListing{all, func(name string) bool { return name == first }}
-	_, err := s.Point(t.Context(), newest)
-	wantError(t, err, chat.Corrupt, "are missing before")
+	wantError(t, s.install(), chat.Corrupt, "are missing before")
 }

@@ -225,7 +225,7 @@ func TestPruneWithALostTable(t *testing.T) {
 	check(t, s.put(t.Context(), f.dir()+manifestFile, []byte("unreadable")))
 	check(t, s.put(t.Context(), f.dir()+manifestCopyFile, []byte("unreadable")))
 	_, err := s.Prune(t.Context(), 0)
-	wantError(t, err, chat.Corrupt, "manifest is corrupt")
+	wantError(t, err, chat.Corrupt, manifestFile+" is corrupt")
 	if len(s.storedTables()) == 0 {
 		t.Error("pruning removed the tables of a backup whose manifest cannot be read")
 	}

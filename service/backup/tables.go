@@ -295,22 +295,20 @@ func (p *Repository) readListing(ctx context.Context, parts stream, g *Group, s 
 	return got.Listing, nil
 }
 
-// copyTables writes the snapshot stream of a Raft group that a full backup has stored as tables.
-func (p *Repository) copyTables(ctx context.Context, f *Full, g *Group, to io.Writer) error {
-	s, err := p.openKey(f.Key)
+// copyTables writes the snapshot stream of a chain whose snapshot consists of tables, without those that the chain omits.
+func (p *Repository) copyTables(ctx context.Context, c *chain, to io.Writer) error {
+	s, err := p.openKey(c.key)
 	if err != nil {
 		return err
 	}
-	listing, err := p.readListing(ctx, f.stream(g), g, s)
+	listing, err := p.readListing(ctx, c.stream, &c.snapshot, s)
 	if err != nil {
 		return err
 	}
-	err = listing.Write(to, func(t store.Table) (io.ReadCloser, error) {
-		name := s.nameOfTable(t)
-		return p.openTable(ctx, object{name: tableDir(g.Group, f.Key) + name, size: g.Tables.Objects[name]}, s != nil)
-	})
+	listing.Omit(func(t store.Table) bool { return c.omitted[c.tableObject(s, t).name] })
+	err = listing.Write(to, func(t store.Table) (io.ReadCloser, error) { return p.openTable(ctx, c.tableObject(s, t), s != nil) })
 	if chat.CodeOf(err) == chat.Corrupt { // the receiver has verified a table
-		return corruptf("a table in %s is corrupt: %v", tableDir(g.Group, f.Key), err)
+		return corruptf("a table in %s is corrupt: %v", tableDir(c.snapshot.Group, c.key), err)
 	}
 	return err
 }

@@ -261,6 +261,9 @@ func (v *verifier) files(ctx context.Context) error {
 // newestPoint checks that the repository has a usable restore point.
 func (v *verifier) newestPoint(ctx context.Context) error {
 	pt, err := v.plan(ctx, v.Catalog, time.Time{})
+	if err == nil {
+		err = pt.damage()
+	}
 	switch {
 	case err == nil:
 		v.out.Until, v.out.MissingFiles, v.out.OpenGaps = pt.Until, pt.Files.Missing, pt.OpenGaps

@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -57,7 +58,7 @@ type listedBackup struct {
 }
 
 // listBackups assigns each incremental backup to the full backup before it. It stops counting incremental backups when
-// it reaches a truncated one, because the incremental backups after that cannot be applied.
+// it reaches one that is known to be damaged, because some Raft groups cannot apply the ones after that.
 func listBackups(c *backup.Catalog) []listedBackup {
 	list := make([]listedBackup, len(c.Fulls))
 	rest := c.Increments
@@ -77,8 +78,8 @@ func listBackups(c *backup.Catalog) []listedBackup {
 			from--
 		}
 		for _, inc := range rest[from:] {
-			if inc.Truncated {
-				b.Fault = "the incremental backup from " + backup.FormatTime(inc.Time) + " is truncated"
+			if inc.Fault != nil {
+				b.Fault = "the incremental backup from " + backup.FormatTime(inc.Time) + " is damaged: " + inc.Fault.Error()
 				break
 			}
 			b.Increments, b.IncrementBytes, b.Last = b.Increments+1, b.IncrementBytes+inc.Bytes, inc.Time
@@ -95,12 +96,12 @@ func (a *app) listBackups(ctx context.Context, repo *backup.Repository, asJSON b
 	}
 	list := listBackups(c)
 	if asJSON {
-		return cli.WriteJSON(a.Stdout, map[string]any{"cluster": c.Cluster, "encrypted": c.Encrypted, "backups": list})
+		return cli.WriteJSON(a.Stdout, map[string]any{"cluster": c.Cluster, "encrypted": c.Encrypted, "backups": list, "damaged_files": c.DamagedFiles()})
 	}
 	rows, remarks := [][]string{{"BACKUP", "RESTORES FROM", "TO", "SIZE", "FILES", "INCREMENTS"}}, ""
 	for _, b := range list {
 		if b.State != "whole" {
-			remarks += fmt.Sprintf("%s cannot be restored: %s\n", b.Backup, cmp.Or(b.Fault, "it is still in progress or was interrupted"))
+			remarks += fmt.Sprintf("%s cannot be restored%s\n", b.Backup, whyNotWhole(&b))
 			continue
 		}
 		row := []string{b.Backup, backup.FormatTime(b.Ended), "-", humanize.Bytes(b.Stored), fmt.Sprint(b.Files.Files), "-"}
@@ -115,11 +116,24 @@ func (a *app) listBackups(ctx context.Context, repo *backup.Repository, asJSON b
 			remarks += fmt.Sprintf("after backup %s, %s\n", b.Backup, b.Fault)
 		}
 	}
+	if n := c.DamagedFiles(); n > 0 {
+		remarks += fmt.Sprintf("%d files and previews are damaged; the next full backup replaces those that the cluster still has\n", n)
+	}
+	if slices.ContainsFunc(list, func(b listedBackup) bool { return b.Fault != "" }) {
+		remarks += "a restore uses the undamaged objects of all backups: chatnode restore --dry-run shows whether anything would be lost\n"
+	}
 	fmt.Fprintf(a.Stdout, "cluster %s, %s\n\n", c.Cluster, map[bool]string{true: "encrypted", false: "not encrypted"}[c.Encrypted])
 	if err := cli.Table(a.Stdout, rows...); err != nil || remarks == "" {
 		return err
 	}
 	return a.Printf("\n%s", humanize.Printable(remarks))
+}
+
+func whyNotWhole(b *listedBackup) string {
+	if b.Fault == "" {
+		return ": it is still in progress or was interrupted"
+	}
+	return " completely, because it is damaged: " + b.Fault
 }
 
 func missingFilesText(n int64) string {

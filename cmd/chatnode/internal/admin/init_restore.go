@@ -22,7 +22,6 @@ import (
 	"github.com/chatnode/chatnode/node/admin"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/node/rebuild"
-	"github.com/chatnode/chatnode/service/backup"
 )
 
 // initSource holds the flags with which chatnode init fills the new cluster.
@@ -53,8 +52,8 @@ func (a *app) specOf(cmd *cobra.Command, f *initSource) (spec *rebuild.Spec, err
 		needs, flags string
 	}{
 		{restores, "--restore", "at undo-deletions leave-in-bucket groups"},
-		{f.recover, "--recover", "accept-loss rolled-back prefer backup no-probe"},
-		{restores || f.recover, "--restore or --recover", "identity peer start-over dry-run json"},
+		{f.recover, "--recover", "rolled-back prefer backup no-probe"},
+		{restores || f.recover, "--restore or --recover", "accept-loss identity peer start-over dry-run json"},
 	} {
 		for name := range strings.FieldsSeq(rule.flags) {
 			if !rule.given && cmd.Flags().Changed(name) {
@@ -102,8 +101,11 @@ func (a *app) initFrom(cmd *cobra.Command, spec *rebuild.Spec, wait time.Duratio
 	cluster, err := a.repeatRestore(cmd, events, wait)
 	stop()
 	switch out := events.outcome; {
+	case err != nil && asJSON && events.losses != nil:
+		_ = cli.WriteJSON(a.Stdout, lossReport{events.losses}) // the first error matters more
+		return err
 	case err != nil && asJSON && events.findings != nil:
-		_ = cli.WriteJSON(a.Stdout, recovered{Findings: events.findings}) // the first error matters more
+		_ = cli.WriteJSON(a.Stdout, recovered{Findings: events.findings})
 		return err
 	case err != nil && cmd.Context().Err() != nil:
 		return chat.Plain("init", chat.Canceled, "the command was interrupted: run it again to resume", err)
@@ -136,6 +138,7 @@ func (a *app) repeatRestore(cmd *cobra.Command, events *restoreEvents, wait time
 		case c != nil && events.outcome == nil && chat.CodeOf(err) == chat.Unavailable:
 			events.warnOfPlainText(c.Base)
 			events.line.Reset()
+			events.losses = nil
 			done := events.done
 			err = c.Download(ctx, node.RestorePath, events.spec, restoreSilence, events)
 			if events.outcome != nil && events.spec.DryRun {
@@ -181,6 +184,7 @@ type restoreEvents struct {
 	done     uint64 // the greatest [rebuild.Event.Done]
 	failed   bool   // the current response reports a failure
 	findings []rebuild.Finding
+	losses   []rebuild.Loss // of the current response
 	outcome  *rebuild.Outcome
 }
 
@@ -242,6 +246,9 @@ func (e *restoreEvents) handle(event *rebuild.Event) error {
 	case event.Progress != "":
 		e.progress.Store(&event.Progress)
 		e.done = max(e.done, event.Done)
+	case event.Losses != nil:
+		e.losses = append(e.losses, event.Losses...)
+		return e.app.writeLosses(event.Losses, e.asJSON)
 	case event.Findings != nil && e.findings == nil:
 		e.findings = event.Findings
 		if !e.asJSON {
@@ -269,8 +276,7 @@ func (a *app) writeOutcome(spec *rebuild.Spec, out *rebuild.Outcome, asJSON bool
 
 func (a *app) writeShares(spec *rebuild.Spec, out *rebuild.Outcome) error {
 	if !spec.Recover {
-		fmt.Fprintf(a.Stdout, "backup %s of cluster %s would be restored%s: it contains all writes acknowledged before %s\n",
-			out.Backup, out.Of, withIncrements(out.Increments), backup.FormatTime(out.Started))
+		fmt.Fprintf(a.Stdout, "backup %s of cluster %s would be restored%s: %s\n", out.Backup, out.Of, withIncrements(out.Increments), coverage(&out.Report))
 	}
 	rows := [][]string{{"NODE", "REPLICAS", "NEEDS", "FREE"}}
 	for _, n := range out.Nodes {

@@ -24,7 +24,7 @@ type recoverFlags struct {
 }
 
 func (f *recoverFlags) declare(fs *pflag.FlagSet) {
-	fs.BoolVar(&f.AcceptLoss, "accept-loss", false, "continue even if acknowledged messages may be lost")
+	fs.BoolVar(&f.AcceptLoss, "accept-loss", false, "continue even if acknowledged messages may be lost, or a damaged backup cannot supply everything")
 	fs.BoolVar(&f.rolledBack, "rolled-back", false, "declare that the data directories are outdated snapshots or copies, so their nodes must not be restarted")
 	fs.StringArrayVar(&f.prefer, "prefer", nil, "ID of the node whose history to keep where replicas have conflicting writes (repeatable)")
 	fs.StringVar(&f.backup, "backup", "", "backup to restore Raft groups and files from if the old data directories lack them or have older versions")
@@ -124,6 +124,7 @@ func (a *app) recover(cmd *cobra.Command, r *recovery, o rebuild.Options) (err e
 	}
 	out := recovered{Findings: old.Findings}
 	if err = old.Refusal(ctx, r.Consent, rebuild.Listens); err == nil {
+		o.AcceptLoss, o.ShowLosses = r.AcceptLoss, func(losses []rebuild.Loss) error { return a.writeLosses(losses, r.asJSON) }
 		var report rebuild.Report
 		if report, err = rebuild.Build(ctx, old, o); err == nil {
 			report.Backup, out.Report = "", &report

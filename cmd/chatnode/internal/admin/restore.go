@@ -22,6 +22,7 @@ type restoreFlags struct {
 
 func (a *app) restoreCommand() *cobra.Command {
 	var f restoreFlags
+	var acceptLoss bool
 	cmd := &cobra.Command{
 		Use:   "restore DEST --data-dir DATA",
 		Short: "Restore a backup as the first node of a new cluster",
@@ -36,18 +37,23 @@ directories.
 
 Messages, conversations and users that were deleted after the --at time stay
 deleted, and access that was revoked stays revoked, unless you use
---undo-deletions. If uploaded files are missing or corrupt in the backup, the
-command reports how many, and restores their messages without them.
+--undo-deletions.
+
+If objects in DEST are damaged, the command takes their data from earlier
+backups where it can. If something is still lost, it names the conversations
+and users, and continues only with --accept-loss. Uploaded files that were never
+backed up are only counted.
 
 The settings data_dir, node_id, storage.log and files.dir are read from flags,
 the environment and the configuration file, as for "chatnode start".`,
 		Example: `  chatnode restore /var/backups/chatnode --data-dir /var/lib/chatnode --node-id n1
   chatnode restore /var/backups/chatnode --at 2026-12-20T08:30:00Z --dry-run`,
 		Args: cobra.ExactArgs(1),
-		RunE: func(cmd *cobra.Command, args []string) error { return a.restore(cmd, args[0], &f) },
+		RunE: func(cmd *cobra.Command, args []string) error { return a.restore(cmd, args[0], &f, acceptLoss) },
 	}
 	fs := cmd.Flags()
 	f.declare(fs)
+	fs.BoolVar(&acceptLoss, "accept-loss", false, "continue even if a damaged backup cannot supply everything")
 	rebuildFlags(fs)
 	return cmd
 }
@@ -73,7 +79,7 @@ func (f *restoreFlags) moment() (time.Time, error) {
 	return at, nil
 }
 
-func (a *app) restore(cmd *cobra.Command, dest string, f *restoreFlags) error {
+func (a *app) restore(cmd *cobra.Command, dest string, f *restoreFlags, acceptLoss bool) error {
 	at, err := f.moment()
 	if err != nil {
 		return err
@@ -101,12 +107,28 @@ func (a *app) restore(cmd *cobra.Command, dest string, f *restoreFlags) error {
 		}
 		a.noteAll(later.Warnings())
 	}
-	if f.dryRun {
-		return a.writePoint(point, f.asJSON)
+	losses, notes, err := rebuild.KnownLosses(cmd.Context(), point)
+	if err != nil {
+		return err
 	}
-	o.LeaveInBucket = f.leaveInBucket
+	if f.dryRun {
+		a.noteAll(notes)
+		return a.writePoint(point, losses, f.asJSON, acceptLoss)
+	}
+	if len(losses) > 0 {
+		a.noteBackup(rebuild.LossWarning)
+	}
+	var shown lossReport
+	o.LeaveInBucket, o.AcceptLoss = f.leaveInBucket, acceptLoss
+	o.ShowLosses = func(losses []rebuild.Loss) error {
+		shown.Losses = append(shown.Losses, losses...)
+		return a.writeLosses(losses, f.asJSON)
+	}
 	r, err := rebuild.Restore(cmd.Context(), point, later, o)
 	if err != nil {
+		if f.asJSON && shown.Losses != nil {
+			_ = cli.WriteJSON(a.Stdout, shown) // the first error matters more
+		}
 		return err
 	}
 	a.noteAll(r.Notes)
@@ -142,8 +164,7 @@ type restored struct {
 }
 
 func (a *app) writeRestored(r *restored) {
-	fmt.Fprintf(a.Stdout, "restored backup %s of cluster %s%s: it contains all writes acknowledged before %s\n",
-		r.Backup, r.Of, withIncrements(r.Increments), backup.FormatTime(r.Started))
+	fmt.Fprintf(a.Stdout, "restored backup %s of cluster %s%s: %s\n", r.Backup, r.Of, withIncrements(r.Increments), coverage(&r.Report))
 	if d := r.DeletedAgain; d != nil {
 		fmt.Fprintf(a.Stdout, "not restored because they were deleted after that time: %d messages, %d conversations, %d users\n",
 			d.Messages, d.Conversations, d.Users)
@@ -160,14 +181,28 @@ func withIncrements(n int) string {
 	return fmt.Sprintf(" with %d incremental backups", n)
 }
 
-func (a *app) writePoint(p *backup.Point, asJSON bool) error {
+// writePoint is the dry run. Like the restore, it fails if something is lost without consent.
+func (a *app) writePoint(p *backup.Point, losses []rebuild.Loss, asJSON, acceptLoss bool) error {
+	if err := a.writeLosses(losses, asJSON); err != nil {
+		return err
+	}
+	if err := rebuild.CheckConsent(losses, acceptLoss); err != nil {
+		if asJSON {
+			_ = cli.WriteJSON(a.Stdout, lossReport{losses}) // the refusal matters more
+		}
+		return err
+	}
 	if asJSON {
-		return cli.WriteJSON(a.Stdout, map[string]any{
+		out := map[string]any{
 			"backup": p.Base.Name, "of": p.Base.Cluster, "started": p.Until, "increments": p.Increments,
 			"groups": p.Groups(), "bytes": p.Bytes, "files": p.Files,
-		})
+		}
+		if len(losses) > 0 {
+			out["losses"] = losses
+		}
+		return cli.WriteJSON(a.Stdout, out)
 	}
-	return a.Printf("backup %s of cluster %s would be restored%s: it contains all writes acknowledged before %s\n"+
-		"%d Raft groups, about %s\n%snothing was written\n",
-		p.Base.Name, p.Base.Cluster, withIncrements(p.Increments), backup.FormatTime(p.Until), p.Groups(), humanize.Bytes(int64(p.Bytes)), filesLine(p.Files))
+	return a.Printf("backup %s of cluster %s would be restored%s: %s\n%d Raft groups, about %s\n%snothing was written\n",
+		p.Base.Name, p.Base.Cluster, withIncrements(p.Increments), coverage(&rebuild.Report{Started: p.Until, Losses: losses}),
+		p.Groups(), humanize.Bytes(int64(p.Bytes)), filesLine(p.Files))
 }
