@@ -141,6 +141,7 @@ type Cluster struct {
 	JoinTokenFile string        `json:"join_token_file" flag:"join-token-file" help:"file that contains the token for joining the cluster"`
 	JoinTimeout   time.Duration `json:"join_timeout" flag:"join-timeout" help:"maximum time to keep trying to join the cluster"`
 	Abandon       string        `json:"abandon" flag:"abandon" help:"ID of a cluster whose data the node sets aside for chatnode init --recover or --restore"`
+	Discard       string        `json:"discard" flag:"discard" help:"ID of a restored cluster whose data the node deletes, to return to the data that it has set aside"`
 }
 
 // Memory bounds what the Go runtime takes.
@@ -311,8 +312,11 @@ func (c Config) ValidateFrontend() error {
 	if c.Auth.SignInRetention < 0 {
 		errs.add("auth.sign_in_retention: must not be negative, got %v", c.Auth.SignInRetention)
 	}
-	if c.Cluster.Abandon != "" && !shard.ValidCluster(c.Cluster.Abandon) {
-		errs.add("cluster.abandon: must be a cluster ID as chatnode status prints it, got %q", c.Cluster.Abandon)
+	if c.Cluster.Abandon != "" && !datadir.ValidAbandon(c.Cluster.Abandon) {
+		errs.add("cluster.abandon: must be a cluster ID as chatnode status prints it, optionally followed by /2, /3 and so on, got %q", c.Cluster.Abandon)
+	}
+	if c.Cluster.Discard != "" && !shard.ValidCluster(c.Cluster.Discard) {
+		errs.add("cluster.discard: must be a cluster ID as chatnode status prints it, got %q", c.Cluster.Discard)
 	}
 	if c.Cluster.JoinTimeout <= 0 {
 		errs.add("cluster.join_timeout: must be positive, got %v", c.Cluster.JoinTimeout)

@@ -101,6 +101,13 @@ func New(ctx context.Context, cfg Config, how Options, log *slog.Logger) (*Node,
 	}
 	n := newNode(cfg, how, log)
 	failed := n.start(ctx)
+	for errors.Is(failed, membership.ErrCanceled) { // the next start returns to the old cluster
+		if err := n.abort(ctx, nil); err != nil {
+			return nil, permanent.Transient(errors.Join(failed, err))
+		}
+		n = newNode(cfg, how, log)
+		failed = n.start(ctx)
+	}
 	if failed == nil {
 		return n, nil
 	}
@@ -220,7 +227,7 @@ func (n *Node) start(ctx context.Context) error {
 	n.catchUp = n.newCatchUpProbe()
 	if err := n.startClientServer(ctx, bound.client, n.feed, admin.Deps{
 		Cluster: n.agent.Cluster(), Copies: n.copies, Frontends: func(context.Context) []frontends.Frontend { return n.frontends.List() },
-		Archives: n.archives, Drain: n.Drain, Resume: n.Resume, Clock: n.clock,
+		Archives: n.archives, Drain: n.Drain, Resume: n.Resume, Clock: n.clock, SpentAbandon: datadir.SpentAbandon(n.dir),
 	}); err != nil {
 		return err
 	}

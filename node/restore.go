@@ -1,12 +1,14 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"net"
 	"net/http"
+	"path/filepath"
 	"slices"
 	"time"
 
@@ -15,8 +17,10 @@ import (
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/node/peer"
 	"github.com/chatnode/chatnode/node/rebuild"
+	"github.com/chatnode/chatnode/service/files"
 	"github.com/chatnode/chatnode/service/files/attachments"
 	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 // RestorePath is the endpoint that takes a [rebuild.Spec], and responds with one [rebuild.Event] per line. Like [InitPath], it exists only
@@ -25,24 +29,39 @@ const RestorePath = InitPath + "/restore"
 
 const specBytesMax = 1 << 20
 
-// abandon applies the setting cluster.abandon before the data directory is opened.
+// abandon finishes a cancellation, and applies the settings cluster.abandon and cluster.discard, before the data directory is opened.
 func (n *Node) abandon() error {
-	on, cluster := n.how.Machine.Disk.OrLocal(), n.cfg.Cluster.Abandon
-	if err := datadir.Abandon(on, n.cfg.DataDir, cluster, n.log); err != nil {
+	on, path, c := n.how.Machine.Disk.OrLocal(), n.cfg.DataDir, &n.cfg.Cluster
+	root := cmp.Or(n.cfg.Files.Dir, filepath.Join(path, files.DefaultDir))
+	if err := datadir.FinishCancel(on, path, datadir.Settings{Abandon: c.Abandon, Discard: c.Discard, FilesDir: root}, n.log); err != nil {
+		return fmt.Errorf("return to the old cluster: %w", err)
+	}
+	if err := datadir.Abandon(on, path, c.Abandon, n.log); err != nil {
 		return fmt.Errorf("apply cluster.abandon: %w", err)
 	}
-	if root := n.cfg.Files.Dir; root != "" && cluster != "" && attachments.ClusterOf(on, root) == cluster {
+	owner := attachments.ClusterOf(on, root)
+	current, _ := store.IdentityAt(on, path)
+	givenUp := owner == datadir.ClusterIn(c.Abandon) || owner == c.Discard
+	if owner != "" && givenUp && owner != current.Cluster {
 		return attachments.Release(on, root)
 	}
 	return nil
 }
 
 func (w *waitingRoom) newParticipant(record func() (shard.Node, error)) *rebuild.Participant {
-	n, via := w.n, w.n.how.Machine.Network
+	n, via, deps := w.n, w.n.how.Machine.Network, w.n.memberDeps()
 	return &rebuild.Participant{
 		Options: rebuild.Options{Disk: n.dir.Disk(), DataDir: n.dir.Path(), Log: n.cfg.Storage.Log, FilesDir: n.cfg.Files.Dir, Logger: n.log, Free: n.free},
 		Dir:     n.dir, ReserveBytes: uint64(n.cfg.Storage.ReserveBytes), Replicas: n.cfg.Cluster.Replicas,
-		WhileWaiting: w.bootstrapper.WhileWaiting, Committed: w.bootstrapper.Restored,
+		WhileWaiting: w.bootstrapper.WhileWaiting, Committed: w.bootstrapper.Restored, Canceled: w.bootstrapper.Restored,
+		Abandon: n.cfg.Cluster.Abandon, Record: record,
+		BelongsTo: func(ctx context.Context, addr, cluster string) (same, other bool) {
+			own, err := record()
+			if err != nil {
+				return false, false
+			}
+			return deps.BelongsTo(ctx, addr, cluster, own)
+		},
 		Own: func() (shard.Node, error) {
 			if root := n.cfg.Files.Dir; root != "" && attachments.ClusterOf(n.dir.Disk(), root) != "" {
 				return shard.Node{}, chat.Plain("restore", chat.Conflict, root+" has the attachments of another cluster: move them away, or change files.dir", nil)
@@ -75,7 +94,7 @@ func (w *waitingRoom) serveRestore(rw http.ResponseWriter, r *http.Request) {
 	if len(spec.Peers) == 0 {
 		spec.Peers = slices.Concat(w.n.how.JoinPeers, w.n.how.Peers)
 	}
-	w.n.log.Info("coordinating a restore at an operator's request", "by", by, "recover", spec.Recover, "nodes", len(spec.Peers))
+	w.n.log.Info("coordinating a restore at an operator's request", "by", by, "recover", spec.Recover, "cancel", spec.Cancel, "nodes", len(spec.Peers))
 	rw.Header().Set("Cache-Control", "no-store")
 	rw.Header().Set("Content-Type", "application/x-ndjson")
 	control, events := http.NewResponseController(rw), json.NewEncoder(rw)

@@ -112,6 +112,8 @@ func (w *waitingRoom) open(ctx context.Context, bound *ports) {
 	others := w.n.seats(peers, "peer", w.n.files.Limit, waitingSeats) // a restore connects to all nodes
 	w.running.Go(func() { w.answerPeers(ctx, others) })
 
+	w.running.Go(func() { w.restore.Watch(ctx) })
+
 	w.stop = func() {
 		cancel()
 		_ = others.Close() // stops accepting peer probes

@@ -118,6 +118,9 @@ type ClusterReport struct {
 	BrokenLinks []BrokenLink `json:"broken_links,omitempty"`
 	Survives    *Survives    `json:"survives,omitempty"` // nil while the cluster is down
 
+	// SpentAbandon is the value of cluster.abandon that the node in From ignores, because its restore or recovery was canceled.
+	SpentAbandon string `json:"spent_abandon,omitempty"`
+
 	Frontends []frontends.Frontend `json:"frontends"`
 	Webhooks  []webhooks.Status    `json:"webhooks,omitempty"`
 }

@@ -62,6 +62,8 @@ type Deps struct {
 	Signer      func() *auth.HS256 // returns the current auth secret
 	ReportsConv chat.ConvID        // the setting reports.conv
 
+	SpentAbandon string // see [ClusterReport.SpentAbandon]
+
 	Issuers []imports.Issuer // the identity providers in auth.issuers
 
 	OwnCertificates bool  // the peer ports use operator-supplied certificates
@@ -287,6 +289,7 @@ func (d Deps) Report(ctx context.Context, m *shard.Map, hooks func() []webhooks.
 	report.addSlots(m, a.rules(), answers)
 	report.addWebhooks(hooks())
 	report.addLateRequests(answers)
+	report.SpentAbandon = d.SpentAbandon
 	return report
 }
 

@@ -5,22 +5,24 @@ import (
 	"fmt"
 	"log/slog"
 	"path/filepath"
+	"time"
 
 	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/internal/permanent"
+	"github.com/chatnode/chatnode/service/files"
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// Abandon applies the setting cluster.abandon, whose value is `cluster`, to a data directory that is not open:
+// Abandon applies the setting cluster.abandon, whose value is `setting`, to a data directory that is not open:
 //
 //   - If the directory belongs to that cluster, its data moves to [AbandonedDir], and the node is then like a new one.
-//   - If the setting is withdrawn before a restore or recovery has begun, the data moves back.
+//   - If the setting is withdrawn before a restore or recovery has begun, the data moves back. So it does after [FinishCancel].
 //   - If it is withdrawn after the node has become part of a restored cluster, the data is deleted.
 //
 // A crash at any point leaves one of the states of [dirState], from which the next call continues.
-func Abandon(on store.Disk, path, cluster string, log *slog.Logger) (err error) {
+func Abandon(on store.Disk, path, setting string, log *slog.Logger) (err error) {
 	on = on.OrLocal()
-	if cluster == "" && !exists(on, path, AbandonedDir) {
+	if setting == "" && !existsAny(on, path, AbandonedDir, spentFile) {
 		return nil
 	}
 	dir, err := store.OpenDamagedDir(on, path)
@@ -30,16 +32,22 @@ func Abandon(on store.Disk, path, cluster string, log *slog.Logger) (err error) 
 	defer func() { err = errors.Join(err, dir.Close()) }()
 
 	status, aside := statusOf(dir), dir.Join(AbandonedDir)
+	cluster, err := clusterToAbandon(dir, status.state, setting, log)
+	if err != nil {
+		return err
+	}
 	namesCurrent, namesAbandoned := cluster == status.current, cluster == status.abandoned
 	switch status.state {
-	case dirNoCluster, dirRestoring:
-		// There is nothing to abandon, and a restore that has begun continues whatever the setting is.
+	case dirNoCluster, dirRestoring, dirCanceling:
+		// There is nothing to abandon, and only a cancellation ends a restore that has begun.
 	case dirMember:
 		if namesCurrent {
 			return setAside(dir, log)
 		}
-		log.Warn("ignoring cluster.abandon, because this node belongs to another cluster: correct or remove the setting",
-			"abandon", cluster, "cluster", status.current)
+		if cluster != "" {
+			log.Warn("ignoring cluster.abandon, because this node belongs to another cluster: correct or remove the setting",
+				"abandon", cluster, "cluster", status.current)
+		}
 	case dirMoving:
 		if namesCurrent {
 			return setAside(dir, log)
@@ -57,17 +65,17 @@ func Abandon(on store.Disk, path, cluster string, log *slog.Logger) (err error) 
 			log.Info("deleting the data of the abandoned cluster", "cluster", status.abandoned, "dir", aside)
 			return discardAbandoned(dir)
 		}
-		warnOfKeptData(log, aside)
+		warnOfKeptData(log, aside, "remove cluster.abandon and restart the node to delete it")
 	case dirTwoClusters:
 		if namesCurrent {
 			return refuseSecondCluster(status, aside)
 		}
-		warnOfKeptData(log, aside)
+		warnOfKeptData(log, aside, "delete the directory if you no longer need it")
 	case dirWithRemnant:
 		if namesCurrent {
-			return setAside(dir, log)
+			return setAsideBesideRemnant(dir, log)
 		}
-		warnOfKeptData(log, aside)
+		warnOfKeptData(log, aside, "delete the directory if you no longer need it")
 	case dirOnlyRemnant:
 		return takeBack(dir, log)
 	}
@@ -77,14 +85,49 @@ func Abandon(on store.Disk, path, cluster string, log *slog.Logger) (err error) 
 // HasAbandoned reports whether the directory contains data that [Abandon] has set aside.
 func HasAbandoned(dir *store.Dir) bool { return exists(dir.Disk(), dir.Join(AbandonedDir)) }
 
-func refuseSecondCluster(status dirStatus, aside string) error {
-	return permanent.Error(fmt.Errorf("%s still has the data of cluster %s, which may include writes that cluster %s lacks: "+
-		"move it out of the data directory, or start the node once without cluster.abandon to delete it", aside, status.abandoned, status.current))
+// Abandoned describes the data that [Abandon] has set aside.
+type Abandoned struct {
+	Cluster   string
+	LastWrite time.Time // to its Raft log, by the machine's clock; zero if that is unknown
 }
 
-func warnOfKeptData(log *slog.Logger, aside string) {
-	log.Warn("the data of the abandoned cluster takes disk space and keeps deleted messages: remove cluster.abandon and restart the node to delete it",
-		"dir", aside)
+// ReadAbandoned reports false unless the directory has such data, with a readable identity.
+func ReadAbandoned(dir *store.Dir) (Abandoned, bool) {
+	id, ok := store.IdentityAt(dir.Disk(), dir.Join(AbandonedDir))
+	old := Abandoned{Cluster: id.Cluster}
+	for _, kind := range LogKinds() {
+		entries, _ := disk.ReadDir(dir.Disk(), filepath.Join(dir.Join(AbandonedDir), logDir(kind))) // only one kind exists
+		for _, e := range entries {
+			if info, err := e.Info(); err == nil && info.ModTime().After(old.LastWrite) {
+				old.LastWrite = info.ModTime()
+			}
+		}
+	}
+	return old, ok
+}
+
+func refuseSecondCluster(status dirStatus, aside string) error {
+	return permanent.Error(fmt.Errorf("%s still has the data of cluster %s, which may include writes that cluster %s lacks: "+
+		"to return to it, replace cluster.abandon with cluster.discard: %[3]s; to abandon cluster %[3]s too, "+
+		"first delete that directory or move it out of the data directory", aside, status.abandoned, status.current))
+}
+
+func warnOfKeptData(log *slog.Logger, aside, advice string) {
+	log.Warn("the data of the abandoned cluster takes disk space and keeps deleted messages: "+advice, "dir", aside)
+}
+
+// setAsideBesideRemnant leads from [dirWithRemnant] through [dirMember] to [dirAbandoned], so that the data of two clusters is never mixed.
+// It keeps the remnant, which may lack nothing but its identity.
+func setAsideBesideRemnant(dir *store.Dir, log *slog.Logger) error {
+	remnant := dir.Join(AbandonedDir + "-remnant-" + RandomHex(4))
+	if err := dir.Disk().Rename(dir.Join(AbandonedDir), remnant); err != nil {
+		return err
+	}
+	if err := disk.SyncDir(dir.Disk(), dir.Path()); err != nil {
+		return err
+	}
+	warnOfKeptData(log, remnant, "delete the directory if you no longer need it")
+	return setAside(dir, log)
 }
 
 // setAside leads through [dirMoving] to [dirAbandoned].
@@ -98,6 +141,10 @@ func setAside(dir *store.Dir, log *slog.Logger) error {
 	if err := disk.SyncDir(on, dir.Path()); err != nil {
 		return err
 	}
+	// [KeepAttachments] would take the links of an earlier attempt for complete.
+	if err := on.RemoveAll(filepath.Join(aside, files.DefaultDir)); err != nil {
+		return err
+	}
 	if err := moveAll(on, dir.Path(), aside, clusterEntries...); err != nil {
 		return err
 	}
@@ -107,7 +154,7 @@ func setAside(dir *store.Dir, log *slog.Logger) error {
 // takeBack leads through [dirMoving] to [dirMember]. It deletes what remains in [AbandonedDir], such as a recovery's links to attachments.
 func takeBack(dir *store.Dir, log *slog.Logger) error {
 	on, aside := dir.Disk(), dir.Join(AbandonedDir)
-	log.Warn("returning to the data that was set aside, because cluster.abandon no longer names its cluster", "dir", aside)
+	log.Warn("returning to the data that was set aside, because cluster.abandon was withdrawn or the restore was canceled", "dir", aside)
 	if err := moveAll(on, aside, dir.Path(), store.IdentityFile); err != nil {
 		return err
 	}

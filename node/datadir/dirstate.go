@@ -11,6 +11,10 @@ import (
 //
 //	dirMember → dirMoving → dirAbandoned → dirRestoring → dirReplaced → dirMember
 //
+// A cancellation leads back from dirAbandoned, dirRestoring or dirReplaced, or from dirNoCluster to itself:
+//
+//	dirCanceling → dirAbandoned → dirMoving → dirMember
+//
 // The identity file decides where a cluster's data is. It is the last entry to move to [AbandonedDir], and the first to return.
 type dirState uint8
 
@@ -32,6 +36,10 @@ const (
 	// dirRestoring is like dirAbandoned, but has saved the plan of a restore or recovery; see [Restoring]. Its stores may hold replicas of
 	// the new cluster, so the old data cannot simply move back. An operator may have deleted a part of that data.
 	dirRestoring
+
+	// dirCanceling has no identity, and has left a restore or recovery for good. Everything that a cluster has written outside AbandonedDir is
+	// about to be deleted; see [FinishCancel].
+	dirCanceling
 
 	// dirReplaced belongs to a restored or recovered cluster, and still has the old cluster's data in AbandonedDir. This is the only state
 	// in which that data is deleted instead of being moved back.
@@ -62,6 +70,8 @@ func statusOf(dir *store.Dir) dirStatus {
 	in := func(state dirState) dirStatus { return dirStatus{state, current.Cluster, abandoned.Cluster} }
 	if !hasIdentity {
 		switch {
+		case IsCanceling(dir):
+			return in(dirCanceling)
 		case !HasAbandoned(dir):
 			return in(dirNoCluster)
 		case exists(dir.Disk(), dir.Join(restoringFile)):

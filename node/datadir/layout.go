@@ -30,6 +30,8 @@ const (
 	lineageFile      = "lineage"
 	clockFile        = "clock"
 	damageFile       = "damaged"
+	canceledFile     = "restore.canceled" // see [Cancel]
+	spentFile        = "abandon.spent"    // see [SpentAbandon]
 )
 
 // clusterEntries lists the entries that belong to the directory's cluster, and that [Abandon] therefore moves. It leaves out the identity

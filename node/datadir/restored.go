@@ -47,7 +47,23 @@ type Restoring struct {
 	Cluster string          `json:"cluster"`
 	Node    shard.NodeID    `json:"node"`
 	Plan    json.RawMessage `json:"plan"` // of package rebuild
+
+	// Release 0.8.0 does not write these fields, so their zero values promise nothing.
+	Building      bool   `json:"building,omitempty"`        // the node has yet to report one of its replicas as complete
+	EmptyFilesDir string `json:"empty_files_dir,omitempty"` // the directory of the attachments, if it had none before the restore
 }
+
+// Uncommitted reports whether the directory of this record proves that the new cluster has not been created, and cannot be without this node.
+// That takes complete replicas on all nodes, and then the bootstrap plan on the first node of the restore.
+func (r *Restoring) Uncommitted(dir *store.Dir) bool {
+	var plan struct{ Nodes []struct{ ID shard.NodeID } }
+	_ = json.Unmarshal(r.Plan, &plan) // an unreadable plan proves nothing
+	isFirst := len(plan.Nodes) > 0 && plan.Nodes[0].ID == r.Node
+	return (isFirst || r.Building) && !HasPlan(dir)
+}
+
+// HasPlan reports whether the directory may have a bootstrap plan; see [ReadPlan].
+func HasPlan(dir *store.Dir) bool { return exists(dir.Disk(), dir.Join(planFile)) }
 
 const restoringFile = "restore.pending"
 

@@ -133,6 +133,10 @@ func Resolve(ctx context.Context, d Deps, c Config) (Membership, error) {
 		err = chat.E("join", chat.WrongClust, fmt.Sprintf(
 			"the data directory %s contains an unfinished bootstrap of a new cluster: finish it with chatnode start, "+
 				"or join with an empty directory", d.Dir.Path()), nil)
+	case unfinished && restoring != nil: // the other nodes may have been forced back to the old cluster while this one was down
+		if err = r.sameCluster(ctx, plan.Cluster); err == nil {
+			m.Plan, err = r.resumePlan(plan)
+		}
 	case unfinished:
 		m.Plan, err = r.resumePlan(plan)
 	case known:
@@ -142,7 +146,7 @@ func Resolve(ctx context.Context, d Deps, c Config) (Membership, error) {
 		}
 	case restoring != nil && (len(d.Peers) == 0 || c.Bootstrapper == nil):
 		err = chat.E("start", chat.Invalid, fmt.Sprintf("the data directory %s awaits a restore or recovery: "+
-			"pass the peer addresses of all nodes in --peer, and run chatnode init with --restore or --recover", d.Dir.Path()), nil)
+			"pass the peer addresses of all nodes in --peer, and run chatnode init with --restore, --recover or --cancel", d.Dir.Path()), nil)
 	case restoring != nil:
 		m.Map, m.Plan, err = r.await(ctx)
 	case len(c.JoinPeers) > 0:
@@ -153,7 +157,7 @@ func Resolve(ctx context.Context, d Deps, c Config) (Membership, error) {
 		err = chat.E("start", chat.Invalid, fmt.Sprintf(
 			"the data directory %s is empty: if this node has run before, is its disk mounted? Otherwise, "+
 				"create a cluster with --bootstrap or join one with chatnode join --peer HOST:PORT. If a cluster has lost its disks, "+
-				"see chatnode recover --help", d.Dir.Path()), nil)
+				"see chatnode init --help", d.Dir.Path()), nil)
 	default:
 		if err = r.noCluster(ctx); err == nil {
 			m.Plan, err = r.newPlan()

@@ -122,20 +122,11 @@ func (r *resolver) otherCluster(ctx context.Context, cluster string) string {
 	if err != nil {
 		return "" // a later step reports this error
 	}
-	ctx, cancel := context.WithTimeout(ctx, askTimeout)
-	defer cancel()
 	peers := slices.DeleteFunc(slices.Clone(r.Peers), func(addr string) bool { return addr == r.Node.Peer })
 	other := make([]bool, len(peers))
 	var wg sync.WaitGroup
 	for i, addr := range peers {
-		wg.Go(func() {
-			_, err := peer.MeetAt(ctx, r.Dial, addr, cluster, own, 0)
-			other[i] = chat.CodeOf(err) == chat.WrongClust
-			if errors.Is(err, peer.ErrUnanswered) {
-				theirs, enrols := peer.ClusterAt(ctx, r.Network, addr)
-				other[i] = enrols && theirs != cluster
-			}
-		})
+		wg.Go(func() { _, other[i] = r.BelongsTo(ctx, addr, cluster, own) })
 	}
 	wg.Wait()
 	if i := slices.Index(other, true); i >= 0 {

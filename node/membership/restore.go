@@ -2,11 +2,14 @@ package membership
 
 import (
 	"context"
+	"errors"
+	"math"
 	"slices"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/meta"
 	"github.com/chatnode/chatnode/node/datadir"
+	"github.com/chatnode/chatnode/node/peer"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/raftgroup"
 )
@@ -24,14 +27,18 @@ func (l *Bootstrapper) WhileWaiting(ctx context.Context, fn func() error) error 
 	}
 }
 
-// Restored makes the node create the restored cluster, if its bootstrap plan has been written.
+// ErrCanceled ends the wait of a node whose restore or recovery has been canceled. The node must start again; see [datadir.FinishCancel].
+var ErrCanceled = errors.New("the restore or recovery has been canceled")
+
+// Restored makes the node create the restored cluster if its bootstrap plan has been written, and stop with [ErrCanceled] after a cancellation.
 func (l *Bootstrapper) Restored() { l.restored.Notify() }
 
 // restoring returns nil unless the data directory is dedicated to a restore or recovery. The record is empty if the node has abandoned a
-// cluster, and no command has reached it yet.
+// cluster and no command has reached it yet, or after a cancellation.
 func (r *resolver) restoring() (*datadir.Restoring, error) {
 	record, err := datadir.ReadRestoring(r.Dir)
-	if record == nil && err == nil && datadir.HasAbandoned(r.Dir) {
+	mustNotJoin := datadir.HasAbandoned(r.Dir) || datadir.IsCanceling(r.Dir)
+	if record == nil && err == nil && mustNotJoin {
 		return new(datadir.Restoring), nil
 	}
 	return record, err
@@ -39,13 +46,17 @@ func (r *resolver) restoring() (*datadir.Restoring, error) {
 
 func restoreAdvice(r *datadir.Restoring) string {
 	if r.Cluster == "" {
-		return "this node has abandoned its cluster: run chatnode init with --recover or --restore, or restart the node without --abandon; " +
+		return "this node has abandoned its cluster: run chatnode init with --recover or --restore, or with --cancel to return to that cluster; " +
 			"if the other nodes already run a new cluster, empty this node's data directory, so that it can join them"
 	}
-	return "this node takes part in the restore of cluster " + r.Cluster + ": if chatnode init has stopped, run it again with the same options"
+	return "this node takes part in the restore of cluster " + r.Cluster + ": if chatnode init has stopped, run it again with the same options, " +
+		"or run chatnode init --cancel against this node to return to the old cluster"
 }
 
 func (r *resolver) restoredPlan() (*datadir.Plan, error) {
+	if datadir.IsCanceling(r.Dir) {
+		return nil, ErrCanceled
+	}
 	p, written, err := datadir.ReadPlan(r.Dir.Disk(), r.Dir.Path())
 	if !written {
 		return nil, err
@@ -61,6 +72,18 @@ func (r *resolver) mayJoin(ctx context.Context, addr string, restoring *datadir.
 		return restoring.Cluster != "" && one.otherCluster(ctx, restoring.Cluster) == ""
 	}
 	return r.Abandon == "" || one.otherCluster(ctx, r.Abandon) != ""
+}
+
+// BelongsTo reports whether the node at a peer address belongs to the given cluster, or to another one. Both are false if it does not say.
+func (d *Deps) BelongsTo(ctx context.Context, addr, cluster string, own shard.Node) (same, other bool) {
+	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	defer cancel()
+	_, err := peer.MeetAt(ctx, d.Dial, addr, cluster, own, math.MaxUint64) // no placement map is needed
+	if errors.Is(err, peer.ErrUnanswered) {
+		theirs, enrols := peer.ClusterAt(ctx, d.Network, addr)
+		return enrols && theirs == cluster, enrols && theirs != cluster
+	}
+	return err == nil, chat.CodeOf(err) == chat.WrongClust
 }
 
 // restoreMeta gives the meta group of a restored cluster its first state, unless the group has been started.

@@ -32,6 +32,8 @@ type coordinator struct {
 	opened  []*OpenReply // of the nodes
 	old     *OldCluster  // set by the phase examine
 
+	warnings []string // set by the phase check; see [coordinator.warnOfHistory]
+
 	plan  *Plan    // set by the phase plan, or by check if it is resumed
 	sizes []uint64 // of the new Raft groups
 

@@ -19,6 +19,9 @@ type Event struct {
 	Losses   []Loss    `json:"losses,omitempty"`
 	Failure  *Failure  `json:"failure,omitempty"`
 	Outcome  *Outcome  `json:"outcome,omitempty"`
+
+	Abandoned []string      `json:"abandoned,omitempty"` // the clusters whose data the nodes have set aside
+	Canceled  *Cancellation `json:"canceled,omitempty"`
 }
 
 // Outcome is the result of [Participant.Run]. After a dry run, its counts of files and deletions are zero.
@@ -28,6 +31,7 @@ type Outcome struct {
 	DeletedAgain *backup.Repeated `json:"deleted_again,omitempty"`
 	Findings     []Finding        `json:"findings,omitempty"`
 	Nodes        []Share          `json:"nodes"`
+	Warnings     []string         `json:"warnings,omitempty"` // that the restored data may not be what the operator expects
 }
 
 // Share describes what one node gets.
@@ -41,7 +45,7 @@ type Share struct {
 // outcome describes the plan, and what the phases have done so far.
 func (c *coordinator) outcome() *Outcome {
 	out := &Outcome{Report: c.report, Increments: c.opened[0].Increments, Findings: c.plan.Findings}
-	out.Backup = c.plan.Backup
+	out.Backup, out.Warnings = c.plan.Backup, c.warnings
 	if c.spec.repeatsDeletions() {
 		out.DeletedAgain = &c.report.Repeated
 	}

@@ -29,27 +29,35 @@ type Participant struct {
 	Dir          *store.Dir
 	ReserveBytes uint64 // the setting storage.reserve_bytes
 	Replicas     int    // the setting cluster.replicas
+	Abandon      string // the setting cluster.abandon
 
-	// Own returns the node's record for the placement map, or the reason why the node cannot take part.
+	// Record returns the node's record for the placement map.
+	Record func() (shard.Node, error)
+	// Own is like Record, but fails with the reason why the node cannot take part.
 	Own func() (shard.Node, error)
 	// Dial connects to [Participant.Serve] on another waiting node. Both sides must have proved that they know the auth secret.
 	Dial func(ctx context.Context, addr string) (net.Conn, error)
 	// HasData reports whether a process listens at a peer address, other than an empty node that is waiting for a cluster.
 	HasData func(ctx context.Context, addr string) bool
+	// BelongsTo reports whether the node at a peer address belongs to the given cluster, or to another one. Both are false if it does not say.
+	BelongsTo func(ctx context.Context, addr, cluster string) (same, other bool)
 	// WhileWaiting calls fn while the node can neither join nor create a cluster. It fails if the node has done so.
 	WhileWaiting func(ctx context.Context, fn func() error) error
 	// Committed is called after the bootstrap plan has been written.
 	Committed func()
+	// Canceled is called after [datadir.Cancel], when the node should restart.
+	Canceled func()
 
 	mu        wake.Mutex // guards the fields below; held while a session opens, begins and ends
 	session   *session
 	committed bool
+	canceled  bool
 }
 
 var errSuperseded = chat.Plain(op, chat.Conflict, "another chatnode init has taken over: wait for that command, or stop it and run this one again", nil)
 
-// Run coordinates a restore or recovery on all nodes of a spec, or resumes it. It ends with an event that has a failure or an outcome. Run stops
-// if send fails.
+// Run coordinates a restore or recovery on all nodes of a spec, or resumes or cancels it. It ends with an event that has a failure, an
+// outcome or a cancellation. Run stops if send fails.
 func (p *Participant) Run(ctx context.Context, spec *Spec, send func(*Event) error) {
 	spec.Peers = slices.Compact(slices.Sorted(slices.Values(spec.Peers)))
 	events := &eventSender{write: send}
@@ -63,23 +71,42 @@ func (p *Participant) Run(ctx context.Context, spec *Spec, send func(*Event) err
 		for mono.Sleep(ctx, time.Second) && events.send(c.progress.event()) == nil {
 		}
 	})
-	err := spec.validate()
-	if err == nil {
-		err = c.runPhases(ctx)
-	}
+	last, err := c.run(ctx)
 	c.disconnect()
 	gone := ctx.Err() != nil
 	cancel()
 	reporting.Wait()
 	if err == nil {
-		_ = events.send(&Event{Outcome: c.outcome()}) // a caller that has gone repeats the command
+		_ = events.send(last) // a caller that has gone repeats the command
 	} else if !gone {
 		_ = events.send(&Event{Failure: FailureOf(err)})
 	}
 }
 
+// run carries out the spec, and returns the last event.
+func (c *coordinator) run(ctx context.Context) (*Event, error) {
+	if err := c.spec.validate(); err != nil {
+		return nil, err
+	}
+	if c.spec.Cancel {
+		canceled, err := c.cancelAll(ctx)
+		return &Event{Canceled: canceled}, err
+	}
+	if err := c.runPhases(ctx); err != nil {
+		return nil, err
+	}
+	return &Event{Outcome: c.outcome()}, nil
+}
+
 // Serve answers the requests on an authenticated connection until it is closed.
 func (p *Participant) Serve(ctx context.Context, c net.Conn) {
+	// After a cancellation, the node restarts only when the coordinator has hung up, because the coordinator may be running on this node.
+	askedToCancel := false
+	defer func() {
+		if askedToCancel {
+			p.Canceled()
+		}
+	}()
 	for payload := new(bytes.Buffer); ; {
 		if kind, err := readFrame(c, payload); err != nil || kind != frameJSON {
 			return
@@ -92,6 +119,10 @@ func (p *Participant) Serve(ctx context.Context, c net.Conn) {
 		if r.Commit != nil { // only now, because the node then closes the connection
 			p.Committed()
 		}
+		if r.Cancel != nil {
+			askedToCancel = true
+			err = errors.Join(err, c.SetReadDeadline(time.Now().Add(silenceMax)))
+		}
 		if err != nil {
 			return
 		}
@@ -102,6 +133,12 @@ func (p *Participant) handle(ctx context.Context, c net.Conn, r *Request, stream
 	p.mu.Lock()
 	s := p.session
 	switch {
+	case r.Inspect:
+		reply.Standing, err = p.standing()
+	case r.Cancel != nil:
+		err = p.cancel(ctx, r.Cancel)
+	case p.canceled:
+		err = errCanceled
 	case p.committed:
 		err = chat.Plain(op, chat.Unavailable, "the node is creating the cluster", nil)
 	case r.Open != nil:
@@ -172,6 +209,9 @@ func (p *Participant) open(ctx context.Context, id string, r *OpenRequest) (_ *O
 		return nil, err
 	}
 	reply := &OpenReply{Plan: saved}
+	if old, ok := datadir.ReadAbandoned(p.Dir); ok {
+		reply.Abandoned = &old
+	}
 	resumes := saved != nil && saved.Fingerprint == r.Spec.Fingerprint() && !r.Spec.StartOver
 	if resumes && r.Extent == nil {
 		r.Extent = saved.Extent // backups that were added since must not change the restore point
@@ -205,6 +245,10 @@ func readPlan(dir *store.Dir) (*Plan, error) {
 	if record == nil {
 		return nil, err
 	}
+	return decodePlan(record)
+}
+
+func decodePlan(record *datadir.Restoring) (*Plan, error) {
 	plan := new(Plan)
 	if err := json.Unmarshal(record.Plan, plan); err != nil {
 		return nil, err
@@ -219,10 +263,16 @@ func (p *Participant) begin(ctx context.Context, plan *Plan) error {
 	if err != nil || s.begun {
 		return err
 	}
-	err = p.WhileWaiting(ctx, func() error {
-		return datadir.WriteRestoring(p.Dir, datadir.Restoring{Cluster: plan.Cluster, Node: s.own.ID, Plan: text})
-	})
-	if err != nil {
+	record := datadir.Restoring{Cluster: plan.Cluster, Node: s.own.ID, Plan: text}
+	if earlier, err := datadir.ReadRestoring(p.Dir); err != nil {
+		return err
+	} else if earlier != nil {
+		record.EmptyFilesDir = earlier.EmptyFilesDir
+	} else if !datadir.HasAttachments(s.o.Disk, s.o.filesRoot()) {
+		record.EmptyFilesDir = s.o.filesRoot()
+	}
+	s.building = newBuilding(record, plan, s.self)
+	if err := p.WhileWaiting(ctx, func() error { return datadir.WriteRestoring(p.Dir, s.building.record) }); err != nil {
 		return err
 	}
 	if kept, err := datadir.KeepAttachments(p.Dir, s.o.filesRoot()); err != nil {

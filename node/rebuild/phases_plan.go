@@ -25,13 +25,19 @@ func (c *coordinator) checkNodes(ctx context.Context) error {
 	if err := c.events.sendNotes(c.opened[0].Notes); err != nil {
 		return err
 	}
+	if err := c.warnOfHistory(); err != nil {
+		return err
+	}
 	if saved := c.savedPlan(); saved != nil {
 		return c.resume(saved)
 	}
 	if c.spec.StartOver {
 		return nil
 	}
-	return c.checkNoPlanBut("")
+	if err := c.checkNoPlanBut(""); err != nil || !c.spec.Begun {
+		return err
+	}
+	return errCanceled
 }
 
 // savedPlan returns the plan that the command must resume, or nil. The first node decides, because it saves each plan before the others.
@@ -100,7 +106,8 @@ func (c *coordinator) sortPeersLike(plan *Plan) bool {
 	return changed
 }
 
-const resumeAdvice = ": repeat the earlier command on the same nodes, or discard what it has written with --start-over"
+const resumeAdvice = ": repeat the earlier command on the same nodes, discard what it has written with --start-over, " +
+	"or return to the old cluster with chatnode init --cancel"
 
 // resume accepts a saved plan if the options, the nodes and the backups are still the same.
 func (c *coordinator) resume(plan *Plan) error {

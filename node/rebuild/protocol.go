@@ -23,6 +23,10 @@ type Request struct {
 	Begin  *Plan         `json:",omitempty"`
 	Commit *datadir.Plan `json:",omitempty"`
 
+	// These are for chatnode init --cancel, and need no session.
+	Inspect bool           `json:",omitempty"`
+	Cancel  *CancelRequest `json:",omitempty"`
+
 	// These concern the new Raft groups.
 	Run      *RunRequest      `json:",omitempty"`
 	Read     *ReadRequest     `json:",omitempty"`
@@ -54,6 +58,8 @@ type Reply struct {
 	Examine *OldReplicaInfo `json:"Examined,omitempty"`
 	Fork    chat.ConvID     `json:",omitempty"`
 	Entries []Entry         `json:",omitempty"` // for a LogRequest
+
+	Standing *Standing `json:",omitempty"` // for Inspect
 }
 
 // OpenRequest starts a session, and ends any other. It writes nothing.
@@ -69,6 +75,8 @@ type OpenReply struct {
 	Plan    *Plan       // that the node has saved, if any
 	OldDir  *OldDirInfo `json:"Remains"` // nil unless this is a recovery, and the node has data of the old cluster
 
+	Abandoned *datadir.Abandoned `json:",omitempty"` // nil if the node has set no data aside
+
 	// These fields describe the backup.
 	From       *Origin
 	Points     string // identifies the restore point, and the latest state if its deletions are repeated
@@ -76,7 +84,8 @@ type OpenReply struct {
 	Later      map[shard.GroupID]shard.SlotSet
 	Increments int
 	Notes      []string
-	Losses     []Loss `json:",omitempty"` // see [KnownLosses]; only from the first node
+	Losses     []Loss   `json:",omitempty"` // see [KnownLosses]; only from the first node
+	Nested     []string `json:",omitempty"` // see [backup.Repository.NestedWarnings]; only from the first node
 }
 
 // RunRequest asks a builder for the result of a Raft group's last step. It lists all steps since the group was empty, so that the builder can

@@ -23,7 +23,7 @@ type Consent struct {
 func (c *OldCluster) Refusal(ctx context.Context, consent Consent, answers func(ctx context.Context, addr string) bool) error {
 	start, include, more := "start them instead", "stop it and pass its directory too", "Pass the data directories of more nodes if you have any"
 	if c.inPlace {
-		start, include = "restart them without --abandon instead", "restart it with --abandon, and list all nodes in --peer"
+		start, include = "return to the old cluster with chatnode init --cancel instead", "restart it with --abandon, and list all nodes in --peer"
 		more = "Include more of the old nodes if you have any"
 	}
 	if c.Startable() {

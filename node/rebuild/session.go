@@ -23,6 +23,8 @@ type session struct {
 	repo    *backup.Repository
 	remotes []*remote
 	begun   bool // the builder is open
+
+	building *building // set with begun
 }
 
 // openBackup selects the restore point, which proves that the node can read and decrypt the backups.
@@ -52,6 +54,7 @@ func (s *session) openBackup(ctx context.Context, r *OpenRequest, out *OpenReply
 			return err
 		}
 		out.Losses, out.Notes = losses, append(out.Notes, notes...)
+		out.Nested = s.repo.NestedWarnings(ctx)
 	}
 	if !r.Spec.repeatsDeletions() {
 		return nil
@@ -86,6 +89,9 @@ func (s *session) serve(ctx context.Context, r *Request, stream io.Writer, begun
 		return s.serveOldDir(ctx, r)
 	case begun:
 		reply, err := s.call(ctx, r, stream)
+		if err == nil && r.Run != nil {
+			err = s.building.finished(s.dir, r.Run)
+		}
 		return reply, explainSpace(err, s.o.DataDir)
 	}
 	return Reply{}, errUnknownRequest

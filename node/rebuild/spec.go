@@ -11,7 +11,7 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Spec has the options of chatnode init --restore or --recover, which the command sends to one of the waiting nodes.
+// Spec has the options of chatnode init --restore, --recover or --cancel, which the command sends to one of the waiting nodes.
 type Spec struct {
 	Dest          string    `json:"dest,omitempty"` // of the backups; optional for a recovery
 	At            time.Time `json:"at,omitzero"`
@@ -23,6 +23,12 @@ type Spec struct {
 	RolledBack bool           `json:"rolled_back,omitempty"`
 	Prefer     []shard.NodeID `json:"prefer,omitempty"`
 	Consent
+
+	Cancel bool `json:"cancel,omitempty"` // return to the old cluster; only Force and Peers apply
+	Force  bool `json:"force,omitempty"`  // the operator vouches that the new cluster does not exist
+
+	// Begun is set when the command repeats its request after [Event.Begun]. It must then not begin again what was canceled meanwhile.
+	Begun bool `json:"begun,omitempty"`
 
 	Peers      []string          `json:"peers,omitempty"` // of the nodes that take part
 	StartOver  bool              `json:"start_over,omitempty"`
@@ -38,6 +44,9 @@ func (s *Spec) Fingerprint() string {
 }
 
 func (s *Spec) validate() error {
+	if s.Cancel {
+		return nil
+	}
 	hasSource := s.Dest != "" || s.Recover
 	hasRestoreOptions := s.Groups != 0 || !s.At.IsZero()
 	contradictory := s.Recover && hasRestoreOptions

@@ -2,17 +2,14 @@ package sim
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"math/rand/v2"
 	"net/http"
 	"sync"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/jsonapi"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/testkit/launch"
 	"github.com/chatnode/chatnode/node"
@@ -213,25 +210,7 @@ func (r *restoring) sendSpec(ctx context.Context, to *Machine) (rebuild.Event, e
 	r.mu.Lock()
 	r.cancelCommand = cancel
 	r.mu.Unlock()
-	req, err := jsonapi.NewRequest(ctx, http.MethodPost, "http://"+to.Client()+node.RestorePath, r.c.Token, &r.Spec)
-	if err != nil {
-		return rebuild.Event{}, err
-	}
-	resp, err := r.c.HTTP.Do(req)
-	if err != nil {
-		return rebuild.Event{}, err
-	}
-	defer resp.Body.Close()
-	if resp.StatusCode != http.StatusOK {
-		body, _ := io.ReadAll(resp.Body) // only for the message
-		return rebuild.Event{}, fmt.Errorf("%s: %.300s", resp.Status, body)
-	}
-	for events := json.NewDecoder(resp.Body); ; {
-		var e rebuild.Event
-		if err := events.Decode(&e); err != nil || e.Outcome != nil || e.Failure != nil {
-			return e, err
-		}
-	}
+	return r.c.Init(ctx, to, &r.Spec)
 }
 
 // settle waits for a healthy cluster. After a recovery, one node then restarts without cluster.abandon, which must delete its old data.

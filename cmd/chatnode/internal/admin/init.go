@@ -42,10 +42,15 @@ With --restore, the new cluster gets the data of a backup. With --recover, it
 gets the data that the nodes have set aside with --abandon, after their cluster
 lost its quorum. Each node stores only its own share. The command checks all
 nodes before it writes, and resumes if you run it again. Every node must be able
-to read the backup. The nodes keep its keys and credentials only in memory.`,
+to read the backup. The nodes keep its keys and credentials only in memory.
+
+With --cancel, the nodes stop an unfinished restore or recovery, delete what it
+has written, and return to the cluster that they have abandoned. Sessions and
+API keys stay valid. This works until the new cluster has been created.`,
 		Example: `  chatnode init --addr https://n1:7400 --auth-secret-file auth.secret
   chatnode init --restore s3://backups/chat --identity backup.key
-  chatnode init --recover --accept-loss`,
+  chatnode init --recover --accept-loss
+  chatnode init --cancel`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if wait <= 0 {
@@ -53,6 +58,8 @@ to read the backup. The nodes keep its keys and credentials only in memory.`,
 			}
 			if spec, err := a.specOf(cmd, &from); err != nil {
 				return err
+			} else if from.cancel {
+				return a.cancelRestore(cmd, spec, wait, from.asJSON)
 			} else if spec != nil {
 				return a.initFrom(cmd, spec, wait, from.asJSON)
 			}

@@ -7,6 +7,7 @@ import (
 	"net"
 	"net/url"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -30,6 +31,7 @@ type initSource struct {
 	recoverFlags
 	dest               string
 	recover, startOver bool
+	cancel, force      bool
 	groups             int
 	peers              []string
 }
@@ -40,6 +42,8 @@ func (f *initSource) declare(fs *pflag.FlagSet) {
 	fs.IntVar(&f.groups, "groups", 0, "number of Raft groups (shards) in the restored cluster (default: same as the old cluster)")
 	fs.StringSliceVar(&f.peers, "peer", nil, "peer addresses of the nodes to restore or recover onto (default: the node's cluster.peers)")
 	fs.BoolVar(&f.startOver, "start-over", false, "discard what an unfinished restore or recovery has written")
+	fs.BoolVar(&f.cancel, "cancel", false, "cancel an unfinished restore or recovery, and return to the old cluster")
+	fs.BoolVar(&f.force, "force", false, "cancel although the only node that knows whether the new cluster exists is permanently lost")
 	f.restoreFlags.declare(fs)
 	f.recoverFlags.declare(fs)
 }
@@ -53,7 +57,9 @@ func (a *app) specOf(cmd *cobra.Command, f *initSource) (spec *rebuild.Spec, err
 	}{
 		{restores, "--restore", "at undo-deletions leave-in-bucket groups"},
 		{f.recover, "--recover", "rolled-back prefer backup no-probe"},
-		{restores || f.recover, "--restore or --recover", "accept-loss identity peer start-over dry-run json"},
+		{restores || f.recover, "--restore or --recover", "accept-loss identity start-over dry-run"},
+		{restores || f.recover || f.cancel, "--restore, --recover or --cancel", "peer json"},
+		{f.cancel, "--cancel", "force"},
 	} {
 		for name := range strings.FieldsSeq(rule.flags) {
 			if !rule.given && cmd.Flags().Changed(name) {
@@ -62,6 +68,10 @@ func (a *app) specOf(cmd *cobra.Command, f *initSource) (spec *rebuild.Spec, err
 		}
 	}
 	switch {
+	case f.cancel && (restores || f.recover):
+		return nil, cli.UsageError("use --cancel without --restore and --recover")
+	case f.cancel:
+		return &rebuild.Spec{Cancel: true, Force: f.force, Peers: f.peers}, nil
 	case restores && f.recover:
 		return nil, cli.UsageError("use either --restore or --recover; a recovery takes its backup in --backup")
 	case restores && f.dest == "":
@@ -98,8 +108,11 @@ const restoreSilence = 30 * time.Second
 func (a *app) initFrom(cmd *cobra.Command, spec *rebuild.Spec, wait time.Duration, asJSON bool) error {
 	events := &restoreEvents{app: a, spec: spec, asJSON: asJSON, said: map[string]bool{}}
 	stop := a.showBackupProgress(events)
-	cluster, err := a.repeatRestore(cmd, events, wait)
+	status, err := a.repeatRestore(cmd, events, wait)
 	stop()
+	if err != nil && events.canCancel() {
+		a.noteBackup("to return to the old cluster instead of trying again, run chatnode init --cancel")
+	}
 	switch out := events.outcome; {
 	case err != nil && asJSON && events.losses != nil:
 		_ = cli.WriteJSON(a.Stdout, lossReport{events.losses}) // the first error matters more
@@ -113,17 +126,35 @@ func (a *app) initFrom(cmd *cobra.Command, spec *rebuild.Spec, wait time.Duratio
 		return err
 	case out != nil:
 		return a.writeOutcome(spec, out, asJSON)
-	case !datadir.RestoredWith(cluster, spec.Fingerprint()):
+	}
+	return a.explainExisting(events, status)
+}
+
+// explainExisting ends a command whose node belongs to a cluster that the command has not seen being created.
+func (a *app) explainExisting(events *restoreEvents, status *admin.ClusterReport) error {
+	cluster := status.Cluster
+	switch {
+	case slices.Contains(events.abandoned, cluster):
+		return chat.Plain("init", chat.Conflict, "the restore or recovery has been canceled, and the node has returned to cluster "+cluster, nil)
+	case status.SpentAbandon != "":
+		return chat.Plain("init", chat.Conflict, fmt.Sprintf("the node ignores cluster.abandon, because that attempt was canceled, so nothing was changed: "+
+			"to begin another one, restart all nodes with --abandon %s", datadir.NextAttempt(status.SpentAbandon)), nil)
+	case !datadir.RestoredWith(cluster, events.spec.Fingerprint()):
 		return chat.Plain("init", chat.Conflict, fmt.Sprintf("the node has the data of cluster %s, so nothing was changed: "+
 			"use nodes with empty data directories, or restart all nodes with --abandon %[1]s", cluster), nil)
-	case asJSON:
+	}
+	if !events.spec.Begun { // an operator who follows the runbook again may have kept the previous value of cluster.abandon
+		a.noteBackup(fmt.Sprintf("warning: this command has restored nothing, because an earlier one with the same options has created the running cluster; "+
+			"to replace that cluster, restart all nodes with --abandon %s, and run this command again", cluster))
+	}
+	if events.asJSON {
 		return cli.WriteJSON(a.Stdout, map[string]string{"cluster": cluster})
 	}
 	return a.Printf("cluster %s has already been created with these options; nothing was changed\n", cluster)
 }
 
-// repeatRestore returns the ID of the node's cluster, or "" after a dry run.
-func (a *app) repeatRestore(cmd *cobra.Command, events *restoreEvents, wait time.Duration) (cluster string, _ error) {
+// repeatRestore returns the status of the node's cluster. That is nil if the events have an outcome that no status has confirmed.
+func (a *app) repeatRestore(cmd *cobra.Command, events *restoreEvents, wait time.Duration) (*admin.ClusterReport, error) {
 	for ctx, until := cmd.Context(), time.Now().Add(wait); ; {
 		c, err := a.Connect(cmd)
 		var report admin.ClusterReport
@@ -132,9 +163,9 @@ func (a *app) repeatRestore(cmd *cobra.Command, events *restoreEvents, wait time
 		}
 		switch {
 		case err == nil && report.Cluster == "":
-			return "", c.NotANode()
+			return nil, c.NotANode()
 		case err == nil:
-			return report.Cluster, nil
+			return &report, nil
 		case c != nil && events.outcome == nil && chat.CodeOf(err) == chat.Unavailable:
 			events.warnOfPlainText(c.Base)
 			events.line.Reset()
@@ -142,7 +173,7 @@ func (a *app) repeatRestore(cmd *cobra.Command, events *restoreEvents, wait time
 			done := events.done
 			err = c.Download(ctx, node.RestorePath, events.spec, restoreSilence, events)
 			if events.outcome != nil && events.spec.DryRun {
-				return "", nil
+				return nil, nil
 			}
 			if events.done > done || events.outcome != nil {
 				until = time.Now().Add(wait)
@@ -158,16 +189,16 @@ func (a *app) repeatRestore(cmd *cobra.Command, events *restoreEvents, wait time
 		if code := chat.CodeOf(err); code != chat.Unavailable && code != chat.Timeout && (code != chat.NotFound || events.failed) || time.Now().After(until) {
 			if events.outcome != nil {
 				a.noteBackup("the data is complete, but this node does not serve the new cluster yet: " + humanize.Of(err))
-				return events.outcome.Cluster, nil
+				return nil, nil
 			}
-			return "", err
+			return nil, err
 		}
 		events.failed = false
 		if events.outcome == nil && ctx.Err() == nil {
 			events.note("retrying: " + humanize.Of(err))
 		}
 		if !mono.Sleep(ctx, 5*initPause) {
-			return "", err
+			return nil, err
 		}
 	}
 }
@@ -186,6 +217,15 @@ type restoreEvents struct {
 	findings []rebuild.Finding
 	losses   []rebuild.Loss // of the current response
 	outcome  *rebuild.Outcome
+
+	abandoned []string // see [rebuild.Event.Abandoned]
+	canceled  *rebuild.Cancellation
+	lastError string // the text of the latest failure that the node has reported
+}
+
+// canCancel reports whether a command that has failed should mention chatnode init --cancel.
+func (e *restoreEvents) canCancel() bool {
+	return len(e.abandoned) > 0 && !strings.Contains(e.lastError, "cancel")
 }
 
 // String implements [fmt.Stringer] with the latest line of progress.
@@ -235,12 +275,16 @@ func (e *restoreEvents) Write(p []byte) (int, error) {
 func (e *restoreEvents) handle(event *rebuild.Event) error {
 	switch {
 	case event.Failure != nil:
-		e.failed = true
+		e.failed, e.lastError = true, event.Failure.Text
 		return event.Failure.Err()
 	case event.Outcome != nil:
 		e.outcome = event.Outcome
+	case event.Canceled != nil:
+		e.canceled = event.Canceled
+	case event.Abandoned != nil:
+		e.abandoned = event.Abandoned
 	case event.Begun:
-		e.done, e.spec.StartOver = max(e.done, 1), false
+		e.done, e.spec.StartOver, e.spec.Begun = max(e.done, 1), false, true
 	case event.Note != "":
 		e.note(event.Note)
 	case event.Progress != "":
@@ -263,6 +307,11 @@ func (a *app) writeOutcome(spec *rebuild.Spec, out *rebuild.Outcome, asJSON bool
 	if asJSON {
 		return cli.WriteJSON(a.Stdout, out)
 	}
+	defer func() { // last, where the operator looks before deleting the old data
+		for _, warning := range out.Warnings {
+			fmt.Fprintln(a.Stdout, "WARNING: "+humanize.Printable(warning))
+		}
+	}()
 	if spec.DryRun {
 		return a.writeShares(spec, out)
 	}

@@ -1,0 +1,66 @@
+package rebuild
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/chatnode/chatnode/service/backup"
+)
+
+// This file warns of a backup that may not have the history that the operator expects. Restoring it can be intended, so nothing is refused.
+
+// warnOfHistory sets c.warnings and shows them. A dry run shows them only at its end, which follows at once.
+func (c *coordinator) warnOfHistory() error {
+	lastWrites := map[string]time.Time{} // by abandoned cluster
+	for _, o := range c.opened {
+		if old := o.Abandoned; old != nil && !old.LastWrite.Before(lastWrites[old.Cluster]) {
+			lastWrites[old.Cluster] = old.LastWrite
+		}
+	}
+	if len(lastWrites) > 0 {
+		if err := c.events.send(&Event{Abandoned: slices.Sorted(maps.Keys(lastWrites))}); err != nil {
+			return err
+		}
+	}
+	first := c.opened[0]
+	c.warnings = first.Nested
+	if !c.spec.Recover { // a recovery refuses to mix clusters, and uses the backup only where it is newer
+		c.warnings = slices.Concat(historyWarnings(first.From, c.spec.At, lastWrites), first.Nested)
+	}
+	if c.spec.DryRun || len(c.warnings) == 0 {
+		return nil
+	}
+	var notes []string
+	for _, warning := range c.warnings {
+		notes = append(notes, "WARNING: "+warning)
+	}
+	if len(lastWrites) > 0 {
+		notes = append(notes, "if that is a mistake, stop this command and run chatnode init --cancel; the old data is still intact")
+	}
+	return c.events.sendNotes(notes)
+}
+
+// historyWarnings compares the restored state with the data that the nodes have abandoned. `at` is the time that the operator has asked for.
+func historyWarnings(from *Origin, at time.Time, lastWrites map[string]time.Time) (warnings []string) {
+	clusters := slices.Sorted(maps.Keys(lastWrites))
+	if len(clusters) > 1 {
+		warnings = append(warnings, "the nodes have abandoned different clusters: "+strings.Join(clusters, ", "))
+	}
+	for _, cluster := range clusters {
+		last := lastWrites[cluster]
+		switch {
+		case cluster != from.Cluster:
+			warnings = append(warnings, fmt.Sprintf("the backup is of cluster %s and ends at %s, but the nodes have abandoned another cluster, %s, "+
+				"whose data was last written at %s: nothing that was written to %[3]s is restored",
+				from.Cluster, backup.FormatTime(from.Until), cluster, backup.FormatTime(last)))
+		case at.IsZero() && last.After(from.Until.Add(backupLead)):
+			warnings = append(warnings, fmt.Sprintf("the backup ends at %s, but the abandoned data of cluster %s was last written %s later, at %s: "+
+				"if that data is intact, returning to it or recovering it with chatnode init --recover loses less",
+				backup.FormatTime(from.Until), cluster, last.Sub(from.Until).Round(time.Second), backup.FormatTime(last)))
+		}
+	}
+	return warnings
+}
