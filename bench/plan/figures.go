@@ -74,6 +74,9 @@ type Figures struct {
 	FrontLinkBytes  float64 `json:"frontend_link_bytes,omitempty"`  // the same for memory
 	NodeLinkBytes   float64 `json:"node_link_bytes,omitempty"`      // memory on a store node for a link to another
 	FollowBytes     float64 `json:"follow_bytes,omitempty"`         // memory on a leader for one user whose list is followed there
+
+	// BenchmarkBackupMemory in test/e2e/filetools measures the following figure. Older files lack it.
+	BackupObjectMicros float64 `json:"backup_object_cpu_us,omitempty"` // in a repeated full backup to S3, for each attachment or preview
 }
 
 // Measured are the figures of the project's own machine.

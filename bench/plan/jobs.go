@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math"
+	"sort"
 	"time"
 )
 
@@ -14,7 +15,7 @@ type Jobs struct {
 	PurgeBytes    float64 `json:"purge_bytes_per_node"` // rewritten in one round, of which there are two per storage.erase_within
 	PurgeHours    float64 `json:"purge_hours"`
 	ScrubHours    float64 `json:"scrub_hours"`
-	BackupHours   float64 `json:"full_backup_hours"`          // which writes only the changed tables
+	BackupHours   float64 `json:"full_backup_hours"`          // which writes only the changed tables and new attachments
 	BackupCores   float64 `json:"backup_cores_min,omitempty"` // with which a full backup is on time; 0 if the nodes or the network are the limit
 	SnapshotHours float64 `json:"group_snapshot_hours"`       // to copy one Raft group; each purge interrupts that
 	ReplaceHours  float64 `json:"replace_node_hours"`
@@ -29,6 +30,9 @@ type Jobs struct {
 	RestoreRate  float64 `json:"restore_read_bytes_per_s"` // that the destination must deliver to all nodes together
 
 	Memberships float64 `json:"connected_memberships_per_group"`
+
+	BackupTempBytes float64 `json:"backup_temp_bytes"`       // in TMPDIR, for the lists of attachments
+	ReconcileBytes  float64 `json:"attachment_memory_bytes"` // that a node needs once a day to compare a Raft group's attachments with its disk
 
 	backupEveryHours float64 // the shortest interval at which full backups are on time, if that exceeds the given one
 }
@@ -118,20 +122,34 @@ func (l Load) changedShare(f Figures, usersOnNode, days float64) float64 {
 	return min(1, (PurgeBytes(stored, day, recent, old)+compactedBytes(stored, day*days))/stored)
 }
 
-// addBackups adds the costs of backing up `state` bytes. A node sends one snapshot at a time, and all of them pass through one machine.
-func (l Load) addBackups(j *Jobs, f Figures, state, usersOnNode, senders float64) {
+// addBackups adds the costs of backing up `state` bytes, and the users' attachments. A node sends one snapshot at a time, and all of them
+// pass through one machine.
+func (l Load) addBackups(j *Jobs, f Figures, state, users, usersOnNode, senders float64) {
 	stream, network := min(f.backupStream(), l.usableBandwidth()), l.NetworkBytesPerSec*l.UtilisationMax
-	j.FirstBackupHours = over(state, min(stream*min(max(1, math.Floor(l.BackupCores/coresPerBackup)), senders), network)) / secondsPerHour
-	j.BackupShare = l.changedShare(f, usersOnNode, l.BackupEvery.Hours()/24)
-	j.BackupHours, j.BackupsBytes = j.FirstBackupHours*j.BackupShare, state*(1+(keptBackups-1)*j.BackupShare)
-	rate := state * j.BackupShare / l.BackupEvery.Seconds()
-	if streams := math.Ceil(over(rate, stream)); streams <= senders && rate <= network {
-		j.BackupCores = streams * coresPerBackup
+	daily, _ := l.dailyFiles(users)
+	kept, _ := l.keptFiles(users)
+	newFiles := func(hours float64) volume { return daily.times(min(hours/24, l.attachmentDays())) }
+	copyHours := func(streams, changedShare float64, files volume) float64 {
+		return (over(state*changedShare, min(stream*streams, network)) + l.backupFileSeconds(files, streams)) / secondsPerHour
 	}
-	// More tables change in a longer interval.
-	for every, hours := l.BackupEvery.Hours(), j.BackupHours; hours > every; hours = j.FirstBackupHours * l.changedShare(f, usersOnNode, every/24) {
+	every, surveyHours := l.BackupEvery.Hours(), l.surveySeconds(f, kept)/secondsPerHour
+	streams := min(max(1, math.Floor(l.BackupCores/coresPerBackup)), senders)
+
+	j.BackupShare = l.changedShare(f, usersOnNode, every/24)
+	j.FirstBackupHours = copyHours(streams, 1, kept)
+	j.BackupHours = surveyHours + copyHours(streams, j.BackupShare, newFiles(every))
+	j.BackupsBytes = state + kept.bytes + (keptBackups-1)*(state*j.BackupShare+newFiles(every).bytes)
+	onTime := func(extraStreams int) bool {
+		return surveyHours+copyHours(float64(1+extraStreams), j.BackupShare, newFiles(every)) <= every
+	}
+	if extra := sort.Search(int(senders), onTime); extra < int(senders) && stream > 0 {
+		j.BackupCores = float64(1+extra) * coresPerBackup
+	}
+	// More changes in a longer interval.
+	for hours := j.BackupHours; hours > every; {
 		every = math.Ceil(hours)
 		j.backupEveryHours = every
+		hours = surveyHours + copyHours(streams, l.changedShare(f, usersOnNode, every/24), newFiles(every))
 	}
 }
 
@@ -172,7 +190,7 @@ func (l Load) jobs(f Figures, users, nodes, groups float64) (j Jobs) {
 	purge, scrub := over(j.PurgeBytes, f.RewriteRate), over(state*onNode, f.ScrubRate) // CPU seconds of a node
 	j.PurgeHours, j.ScrubHours = purge/max(1, math.Floor(l.NodeCores/coresPerCompaction))/hour, scrub/hour
 
-	l.addBackups(&j, f, state, users*onNode, min(nodes, groups))
+	l.addBackups(&j, f, state, users, users*onNode, min(nodes, groups))
 	l.addRestore(&j, f, state, nodes, groups)
 
 	// A node receives its Raft groups in batches, so the last batch may leave cores idle.
@@ -185,6 +203,8 @@ func (l Load) jobs(f Figures, users, nodes, groups float64) (j Jobs) {
 	// A move occupies two groups. A node's limit is shared by two moves, which copy and delete each row.
 	move := min(f.MoveRate, max(l.NodeCores*moveRatePerCore, moveRateMin)/4/rawPerStored)
 	j.MoveHours = over(state/10, move*min(groups/2, nodes)) / hour
+
+	l.addAttachments(&j, f, users, nodes, groups)
 
 	erasing := users * l.ErasedShare * l.MessagesPerUser * l.RetentionDays / 2 * f.AppendCPUMicros / 3
 	j.MaintenanceCores = nodes*(purge/round+scrub/l.ScrubEvery.Seconds()) + over(state*j.BackupShare, f.BackupRate)/l.BackupEvery.Seconds() +

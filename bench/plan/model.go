@@ -34,6 +34,13 @@ type Load struct {
 	SearchesPerUser     float64 // a day
 	FirstListShare      float64 // of the lists and connections: those without a sync token
 
+	AttachmentsPerMessage float64
+	AttachmentBytes       float64
+	PreviewBytes          float64       // of each attachment; 0 means that they have none
+	AttachmentDays        float64       // files.keep; 0 means as long as the history
+	OffloadedShare        float64       // of the attachments: those in the bucket of files.s3
+	ObjectLatency         time.Duration // of one request to the backup destination
+
 	DeletedShare  float64       // of the messages: those that are deleted within a day
 	ErasedShare   float64       // of the users: those who are erased on a day
 	ExpiringShare float64       // of the messages: those in conversations with a retention period
@@ -52,13 +59,14 @@ type Load struct {
 	DiskBytesPerSec    float64 // sequential reads or writes
 }
 
-// DefaultLoad is a day of a one-to-one and group chat on mid-sized nodes.
+// DefaultLoad is a day of a one-to-one and group chat on mid-sized nodes. It is for text only; see [UsualAttachments].
 func DefaultLoad() Load {
 	return Load{
 		DailyUsers: 50e6, MessagesPerUser: 40, MessageBytes: 256, MembersOnline: 2, OnlineShare: 0.2,
 		DevicesPerUser: 1.2, PeakFactor: 3, CommandsPerSend: 1, Replicas: 3, RetentionDays: 365, HeartbeatSecs: 10,
 		MarksPerSend: 1, UpdatesPerSend: 2, ListsPerUser: 10, PushesPerUser: 100, OpensPerUser: 40, Conversations: 50, UncachedShare: 1,
 		ActiveConversations: 7, WakesPerUser: 3, ConnectsPerUser: 10, SearchesPerUser: 1, FirstListShare: 0.1,
+		AttachmentBytes: 500e3, PreviewBytes: 20e3, ObjectLatency: 30 * time.Millisecond,
 		DeletedShare: 0.001, ErasedShare: 0.0001, EraseWithin: 24 * time.Hour, ScrubEvery: 24 * time.Hour, BackupEvery: 24 * time.Hour, BackupCores: 32,
 		NodeCores: 32, NodeMemoryBytes: 128 << 30, NodeDiskBytes: 16e12, UtilisationMax: 0.6, NetworkBytesPerSec: 1.25e9, DiskBytesPerSec: 500e6,
 	}
@@ -94,6 +102,7 @@ func (l Load) Validate() error {
 	}
 	for key, v := range map[string]float64{
 		"uncached": l.UncachedShare, "deletions": l.DeletedShare, "erasures": l.ErasedShare, "expiring": l.ExpiringShare, "first-lists": l.FirstListShare,
+		"offloaded": l.OffloadedShare,
 	} {
 		if !(v >= 0 && v <= 1) {
 			errs = append(errs, fmt.Errorf("--%s: %v must be between 0 and 1", key, v))
@@ -102,6 +111,8 @@ func (l Load) Validate() error {
 	for key, v := range map[string]float64{
 		"read-positions": l.MarksPerSend, "list-updates": l.UpdatesPerSend, "lists": l.ListsPerUser, "pushes": l.PushesPerUser, "opens": l.OpensPerUser,
 		"active-conversations": l.ActiveConversations, "wakes": l.WakesPerUser, "connects": l.ConnectsPerUser, "searches": l.SearchesPerUser,
+		"attachments": l.AttachmentsPerMessage, "attachment-bytes": l.AttachmentBytes, "preview-bytes": l.PreviewBytes,
+		"attachment-days": l.AttachmentDays, "object-latency": l.ObjectLatency.Seconds(),
 	} {
 		if !(v >= 0) || math.IsInf(v, 0) {
 			errs = append(errs, fmt.Errorf("--%s: %v must be 0 or a positive number", key, v))
@@ -136,7 +147,7 @@ type Row struct {
 	StoreCores     float64 `json:"store_cores"`
 	FrontCores     float64 `json:"front_cores"`
 	DiskPerDay     float64 `json:"disk_bytes_per_day"` // over all replicas
-	DiskBytes      float64 `json:"disk_bytes"`         // of the kept history, over all replicas
+	DiskBytes      float64 `json:"disk_bytes"`         // of the kept history and attachments, over all replicas
 	MemoryBytes    float64 `json:"memory_bytes"`       // of sockets
 	Nodes          float64 `json:"nodes"`
 	Bound          string  `json:"bound"`       // what asks for the most nodes
@@ -155,6 +166,7 @@ type Row struct {
 	Extrapolated  bool    `json:"extrapolated"` // the load is larger than any that the benchmarks run
 
 	Requests // in each cluster
+	Attachments
 
 	// What the size of a cluster costs each of its machines.
 	OverheadCores float64 `json:"overhead_cores_per_node"` // links, polls and leases, on average
@@ -177,6 +189,7 @@ type Row struct {
 	LastLimitUsers  float64 `json:"last_limit_users,omitempty"`
 
 	ceiling, lastCeiling ceiling // behind ClustersBound and LastLimit
+	outgrowsDisks        bool    // one cluster cannot keep the history for as long as requested
 }
 
 const (
@@ -221,7 +234,8 @@ func Compute(l Load, f Figures) (Row, error) {
 	}
 
 	disks := min(most.nodes.most*l.UtilisationMax, groupsPerCluster*groupDiskShare*l.Replicas) // that one cluster can fill completely
-	r.RetentionDaysMax, r.NodeDiskBytesMin = math.Floor(disks*l.NodeDiskBytes/r.DiskPerDay), r.DiskBytes/disks
+	r.RetentionDaysMax, r.NodeDiskBytesMin = l.retentionDaysWithin(disks*l.NodeDiskBytes, r.DiskPerDay), r.DiskBytes/disks
+	r.outgrowsDisks = r.RetentionDaysMax < math.Floor(l.RetentionDays)
 	largest := Traffic{
 		Nodes: most.nodes.most, Groups: groupsPerCluster, Lists: r.ListsPerSec, Pushes: r.PushesPerSec,
 		Conversations: l.Conversations, Active: min(l.ActiveConversations, l.Conversations), UncachedShare: l.UncachedShare,
@@ -297,8 +311,10 @@ func (l Load) demand(f Figures) Row {
 	r.UsersOnline = l.DailyUsers * l.OnlineShare
 	r.Connections = r.UsersOnline * l.DevicesPerUser
 	r.Heartbeats = r.Connections / l.HeartbeatSecs
-	r.DiskPerDay = r.SendsPerDay * (l.stateBytes(f) + l.MessageBytes*f.IndexDiskRatio) * l.Replicas
-	r.DiskBytes = r.DiskPerDay * l.RetentionDays
+	history := r.SendsPerDay * (l.stateBytes(f) + l.MessageBytes*f.IndexDiskRatio) * l.Replicas
+	r.Attachments = l.attachments()
+	r.DiskPerDay = history + l.attachmentDiskPerDay()
+	r.DiskBytes = history*l.RetentionDays + r.AttachmentDiskBytes
 	r.MemoryBytes = r.Connections * f.ConnectionBytes
 	return r
 }
@@ -387,8 +403,10 @@ func Formulas() []string {
 		"store cores   = (writes + reads + push + list index + idle + loads + users online × presence_store_cpu_us) ÷ 1e6 + maintenance",
 		"front cores   = (deliveries/s × delivery_cpu_us + heartbeats/s × heartbeat_cpu_us + users online × presence_front_cpu_us) ÷ 1e6",
 		"                + front-ends × store nodes × frontend_link_cpu_us ÷ 1e6",
-		"disk/day      = sends/day × (entry_disk_bytes + bytes × (text_disk_ratio + index_disk_ratio)) × replicas",
-		"disk          = disk/day × retention-days",
+		"attachments   = sends/day × attachments × min(attachment-days, retention-days); objects = attachments + their previews",
+		"bucket        = attachments × offloaded × attachment-bytes; node files = the other objects, with 2 KiB of slack each",
+		"history       = sends/day × (entry_disk_bytes + bytes × (text_disk_ratio + index_disk_ratio)) × replicas × retention-days",
+		"disk          = history + node files × replicas",
 		"memory        = connections × connection_bytes",
 		"u             = utilisation",
 		"holders       = max(memory ÷ (node-memory × u − node_base_bytes), connections ÷ (min(node-memory ÷ 48 KiB, 930,000) × u)):",
@@ -402,7 +420,7 @@ func Formulas() []string {
 		"clusters      = max(groups ÷ 1,024, store nodes ÷ 2,048, front-ends ÷ 5,000); without front-ends also nodes ÷ 2,048",
 		"                and enough that links, sessions and meta each take at most half of any machine's usable cores and memory,",
 		"                and that 2 × store nodes × list_lease_cpu_us ÷ 1e6 ≤ u, because a meta replica renews one lease at a time",
-		"state         = one cluster's disk ÷ replicas, without the search index; node state = state × replicas ÷ store nodes",
+		"state         = one cluster's history ÷ replicas, without the search index; node state = state × replicas ÷ store nodes",
 		"old           = erasures × users × conversations + expiring × sends/day: deletions in the last level, for a node and half of erase-within",
 		"hits(level)   = old + deletions × sends/day × min(1, a day's bytes ÷ bytes of the level above), for the same node and time",
 		"purge bytes   = sum of level × (1 − exp(−hits × table ÷ level)) over the levels of the state and the index, with tables of 2 to 64 MiB",
@@ -417,11 +435,17 @@ func Formulas() []string {
 		"replacing     = node state ÷ min(install × min(node-cores, 16, a node's groups), bandwidth), in whole batches of groups",
 		"phase(in,out) = state ÷ groups × max(ceil(in ÷ min(node-cores, 8)) ÷ install, max(in, out) ÷ (network-rate × u), (in + out) ÷ (disk-rate × u))",
 		"loaded        = ceil(groups ÷ store nodes): the groups that the busiest node reads from the destination in a restore",
-		"restore       = phase(loaded, 0) + phase(ceil(groups × (replicas − 1) ÷ store nodes), loaded × (replicas − 1)), without attachments,",
+		"restore       = phase(loaded, 0) + phase(ceil(groups × (replicas − 1) ÷ store nodes), loaded × (replicas − 1)),",
 		"                if the destination delivers state ÷ phase(loaded, 0)",
 		"snapshot      = state ÷ groups ÷ min(install, stream); each purge interrupts it, so it must fit in half of erase-within",
 		"reindexing    = a node's messages × index_cpu_us ÷ (node-cores ÷ 2)",
 		"move a tenth  = state ÷ 10 ÷ min(move_bytes_per_core_s, max(node-cores, 4) × 256 KiB/s) ÷ min(groups ÷ 2, store nodes)",
+		"storing(x)    = max(bytes of x ÷ (network-rate × u), objects of x × object-latency ÷ 4 ÷ the backup's streams)",
+		"fetching(x)   = max(bytes of x ÷ bandwidth, files of x × 2 × commit_ms ÷ 4)",
+		"attachments add storing(all) to the first backup, and all + 13 × those of backup-every to 14 backups;",
+		"                storing(those of backup-every) + objects × (object-latency ÷ 1,000 + backup_object_cpu_us) to a full backup;",
+		"                fetching(a node's files) to replacing, a tenth of that to moving, and fetching(its copied groups) to a restore,",
+		"                after max(bytes ÷ bandwidth, objects × object-latency ÷ 8 ÷ min(loaded, node-cores, 8)) for the loaded groups",
 		"erasing       = erasures × sends/day × retention-days ÷ 2 messages a day, each at append_cpu_us",
 		"maintenance   = the average cores of purges, scrubs, full backups, erasing and indexing new messages",
 		"memberships   = users online × conversations ÷ groups; at most max(4 million, node-memory ÷ 2,560)",

@@ -130,7 +130,7 @@ func TestEntriesOnOneNodeShareRounds(t *testing.T) {
 }
 
 func TestScalingPageQuotesThePlan(t *testing.T) {
-	const path, command = "../../docs/operations/scaling.md", "$ chatbench plan --users 500e6,1e9 --bytes 100 --retention-days 1825 --node-disk 18e12\n"
+	const path, command = "../../docs/operations/scaling.md", "$ chatbench plan --users 500e6,1e9 --bytes 100 --retention-days 1825 --node-disk 18e12 --attachments 0\n"
 	var rows []Row
 	l := DefaultLoad()
 	l.MessageBytes, l.RetentionDays, l.NodeDiskBytes = 100, 1825, 18e12
@@ -208,6 +208,8 @@ func TestComputeRefuses(t *testing.T) {
 		{"half a replica", func(l *Load) { l.Replicas = 2.5 }, "--replicas"},
 		{"peak below the average", func(l *Load) { l.PeakFactor = 0.5 }, "--peak"},
 		{"more deletions than messages", func(l *Load) { l.DeletedShare = 2 }, "--deletions"},
+		{"negative attachments", func(l *Load) { l.AttachmentsPerMessage = -1 }, "--attachments"},
+		{"more offloaded than all", func(l *Load) { l.OffloadedShare = 2 }, "--offloaded"},
 		{"no deadline", func(l *Load) { l.EraseWithin = 0 }, "--erase-within"},
 		{"negative lists", func(l *Load) { l.ListsPerUser = -1 }, "--lists"},
 		{"negative wakes", func(l *Load) { l.WakesPerUser = -1 }, "--wakes"},

@@ -88,6 +88,13 @@ func summary(rows []Row) string {
 	hours("reindex a node", func(r Row) float64 { return r.ReindexHours })
 	hours("move a tenth of the slots", func(r Row) float64 { return r.MoveHours })
 	line("extrapolated", func(r Row) string { return map[bool]string{false: "no", true: "yes"}[r.Extrapolated] })
+	if slices.ContainsFunc(rows, func(r Row) bool { return r.AttachmentCount > 0 }) {
+		line("attachments", func(r Row) string { return Count(r.AttachmentCount) })
+		line("their part of the disk", func(r Row) string { return Bytes(r.AttachmentDiskBytes) })
+		line("attachment bucket", func(r Row) string { return Bytes(r.AttachmentBucketBytes) })
+		line("memory/node, attachments", func(r Row) string { return Bytes(r.ReconcileBytes) })
+		line("temporary files of a backup", func(r Row) string { return Bytes(r.BackupTempBytes) })
+	}
 	_ = tw.Flush() // a strings.Builder cannot fail
 	return b.String() + limits(rows) + several(rows)
 }
@@ -129,7 +136,7 @@ func several(rows []Row) string {
 				Count(r.DailyUsers), Count(n), r.ceiling,
 				Count(r.DailyUsers/n), Count(r.StoreNodes/n), Count(r.Frontends/n), Count(r.Groups/n))
 			fmt.Fprintf(&b, "    One cluster would need %s.\n", strings.Join(r.Exceeded, ", and "))
-			if r.RetentionDaysMax < math.Floor(r.DiskBytes/r.DiskPerDay) {
+			if r.outgrowsDisks {
 				fmt.Fprintf(&b, "    One cluster needs larger disks (%s per node) or shorter retention (%.0f days fit).\n",
 					Bytes(r.NodeDiskBytesMin), r.RetentionDaysMax)
 			}

@@ -20,6 +20,7 @@ import (
 
 func (a *app) planCommand() *cobra.Command {
 	l := plan.DefaultLoad()
+	l.AttachmentsPerMessage = plan.UsualAttachments
 	var users []float64
 	var figures string
 	var asJSON bool
@@ -57,6 +58,12 @@ pass the result to --figures.`,
 	flag(f, &l.SearchesPerUser, "searches", "searches per user per day")
 	flag(f, &l.FirstListShare, "first-lists", "fraction of conversation lists that are requested without a sync token")
 	flag(f, &l.UncachedShare, "uncached", "fraction of messages, lists and push notifications whose data is not cached")
+	flag(f, &l.AttachmentsPerMessage, "attachments", "attachments per message; 0 plans for text only")
+	flag(f, &l.AttachmentBytes, "attachment-bytes", "average size of an attachment in bytes")
+	flag(f, &l.PreviewBytes, "preview-bytes", "average size of an attachment's preview in bytes; 0 means no previews")
+	flag(f, &l.AttachmentDays, "attachment-days", "the nodes' files.keep in days; 0 keeps attachments as long as the history")
+	flag(f, &l.OffloadedShare, "offloaded", "fraction of attachments that are stored in the bucket of files.s3")
+	flag(f, &l.ObjectLatency, "object-latency", "duration of one request to the backup destination")
 	flag(f, &l.DeletedShare, "deletions", "fraction of messages that are deleted within a day")
 	flag(f, &l.ErasedShare, "erasures", "fraction of users who are erased per day")
 	flag(f, &l.ExpiringShare, "expiring", "fraction of messages in conversations that have a retention period")
