@@ -228,18 +228,7 @@ func (p *Repository) firstIncrementAfter(ctx context.Context, c *Catalog, f *Ful
 }
 
 // contradicts reports whether an incremental backup belongs to another history than the full backup f (ADR 0122).
-func (h *header) contradicts(f *Full) bool {
-	return slices.ContainsFunc(h.Groups[:min(len(h.Groups), len(f.Groups))], func(s section) bool {
-		switch g := &f.Groups[s.Group-1]; {
-		case s.Term < g.Term:
-			return s.Last >= g.Index
-		case s.Term > g.Term:
-			return s.Last <= g.Index
-		default:
-			return s.TermNS != 0 && g.TermNS != 0 && s.TermNS != g.TermNS
-		}
-	})
-}
+func (h *header) contradicts(f *Full) bool { return logEnd{groups: h.Groups}.contradicts(f.logEnd()) }
 
 // extends reports whether an incremental backup reaches beyond the full backup f.
 func (h *header) extends(f *Full) bool {

@@ -25,7 +25,7 @@ func damagef(object, format string, args ...any) error {
 // damageIn returns the damage that an error reports, if any.
 func damageIn(err error) (damageError, bool) { return errors.AsType[damageError](err) }
 
-// A damage marker is an empty object that records that another object is corrupt, which no listing shows. It tells later commands not to
+// A damage marker is an object that records that another object is corrupt, which no listing shows. It tells later commands not to
 // rely on that object, and the next backup to store it again. A marker counts only if it is at least as new as its object, because some
 // buckets forbid deletion.
 const (
@@ -50,8 +50,8 @@ func markedBy(marker string) (name string, isMarker bool) {
 }
 
 // markDamaged stores the damage marker of an object. It reports false if the destination is read-only.
-func (p *Repository) markDamaged(ctx context.Context, name string) (ok bool) {
-	return p.Prunable() == nil && p.put(ctx, markerOf(name), nil) == nil
+func (p *Repository) markDamaged(ctx context.Context, name string, content ...byte) (ok bool) {
+	return p.Prunable() == nil && p.put(ctx, markerOf(name), content) == nil
 }
 
 // markedDamage returns the names of the objects that have a current damage marker. The argument `tables` is the listing of [tablesDir].

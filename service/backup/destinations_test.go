@@ -194,10 +194,10 @@ func testNoBackupBeforeItsEnd(t *testing.T, layout Layout) {
 	s.share("a file")
 	var mu sync.Mutex
 	copying := false // the copy of the manifest follows the end of the backup
-	s.objects = hooked{s.objects, func(_, name string) error {
+	s.objects = hooked{s.objects, func(op, name string) error {
 		mu.Lock()
 		defer mu.Unlock()
-		copying = copying || strings.HasSuffix(name, manifestCopyFile)
+		copying = copying || op == "create" && strings.HasSuffix(name, manifestCopyFile)
 		return nil
 	}}
 	s.objects = watched{s.objects, func() {

@@ -137,18 +137,7 @@ func (c *fileCopier) survey(ctx context.Context) error {
 		return err
 	}
 	c.emptyBytes = int64(len(empty))
-	archived := ""
-	err = c.objects.walk(ctx, filesDir, func(o object) error {
-		id, ok := parseFileID(o.name)
-		if !ok {
-			return nil
-		}
-		if o.archived {
-			archived = o.name
-			return c.existing.put(id, fileInfo{o.size, fileArchived})
-		}
-		return c.existing.put(id, fileInfo{o.size, fileReadable})
-	})
+	archived, err := c.indexFiles(ctx, c.existing)
 	if err != nil {
 		return fromDestination(err)
 	}
@@ -160,6 +149,22 @@ func (c *fileCopier) survey(ctx context.Context) error {
 		return fromDestination(err)
 	}
 	return c.existing.compact()
+}
+
+// indexFiles adds the repository's attachments to an index, tagged with their condition. It returns the name of an archived one, if any.
+func (p *Repository) indexFiles(ctx context.Context, index *fileIndex) (archived string, err error) {
+	err = p.objects.walk(ctx, filesDir, func(o object) error {
+		id, ok := parseFileID(o.name)
+		if !ok {
+			return nil
+		}
+		if o.archived {
+			archived = o.name
+			return index.put(id, fileInfo{o.size, fileArchived})
+		}
+		return index.put(id, fileInfo{o.size, fileReadable})
+	})
+	return archived, err
 }
 
 func (c *fileCopier) surveyDamage(ctx context.Context) error {
@@ -184,6 +189,12 @@ func (c *fileCopier) intact(of files.Copy) fileInfo {
 		size += sha256.Size
 	}
 	return fileInfo{storedTableBytes(size, c.emptyBytes) - trailerBytes, fileReadable}
+}
+
+// isIntact reports whether an entry of [fileCopier.existing] matches an attachment. An encrypted one may have a checksum in addition.
+func (c *fileCopier) isIntact(info fileInfo, of files.Copy) bool {
+	want := c.intact(of)
+	return info == want || c.emptyBytes > 0 && info == fileInfo{want.size + sumStanzaBytes, want.tag}
 }
 
 // copyAll copies the queued attachments that are not yet in the repository. They belong to the snapshot in dir.
@@ -221,7 +232,7 @@ func (c *fileCopier) reuse(f *rows.File) (lacking uint64, complete bool, err err
 		switch {
 		case err != nil:
 			return 0, false, err
-		case found && info == c.intact(one):
+		case found && c.isIntact(info, one):
 			ids = append(ids, id)
 		default:
 			lacking += uint64(one.Size)
@@ -341,7 +352,7 @@ func (c *fileCopier) skip(u upload, as FileCount, reason string) error {
 func (c *fileCopier) fetch(ctx context.Context, u upload) error {
 	id := c.salt.idOf(u.Copy)
 	had, found, err := c.existing.get(id)
-	if err != nil || found && had == c.intact(u.Copy) {
+	if err != nil || found && c.isIntact(had, u.Copy) {
 		return err
 	}
 	name := id.name()
@@ -368,10 +379,11 @@ func (c *fileCopier) write(ctx context.Context, name string, u upload) error {
 		return fromDestination(err)
 	}
 	defer d.discard()
-	to, err := c.encrypting(d)
+	to, discard, err := c.encryptingFile(name, d)
 	if err != nil {
 		return fromDestination(err)
 	}
+	defer discard()
 	w := &checkedWriter{to: to, want: u.Copy, sum: sha256.New()}
 	if err := c.src.CopyFile(ctx, *u.row, u.Preview, c.pace.writer(ctx, c.src, w)); err != nil {
 		return err

@@ -140,13 +140,14 @@ func (p *Repository) following(ctx context.Context, src Source, onFull func(*Ful
 	f := &follower{Repository: p, src: src, archive: hexSum([]byte(host + " " + p.String()))[:16], level: m.Level, at: make([]section, len(m.Groups)-1)}
 	f.held = make(map[shard.GroupID]held)
 	f.saw(m)
-	var stored repoConfig
-	if f.config, stored, err = p.checkConfig(ctx, m); err == nil && stored.Format > 0 {
-		f.config, _, err = p.claim(ctx, m) // a change of the layout applies even if this run takes no full backup
+	change, err := p.checkConfig(ctx, m)
+	if err == nil && change.has.Format > 0 {
+		err = p.claim(ctx, change) // a repair or a change of the layout applies even if this run takes no full backup
 	}
 	if err != nil {
 		return err
 	}
+	f.config = change.want
 	if f.key, f.salt, err = p.newKey(m.Cluster); err != nil {
 		return err
 	}
@@ -186,6 +187,12 @@ func (f *follower) resume(ctx context.Context) (ok bool, err error) {
 	if full == nil {
 		return false, nil
 	}
+	if displaced, err := f.isDisplaced(ctx, c); err != nil {
+		return false, err
+	} else if displaced {
+		f.o.Note("taking a full backup first, because the latest backups belong to another history of the cluster")
+		return false, nil
+	}
 	if f.written.Before(full.Started) {
 		f.startAt(full)
 		return true, nil
@@ -203,12 +210,8 @@ func (f *follower) resume(ctx context.Context) (ok bool, err error) {
 }
 
 func (f *follower) startAt(full *Full) {
-	var at []section
-	for _, g := range full.Groups {
-		at = append(at, section{Group: g.Group, Last: g.Index, Term: g.Term, TermNS: g.TermNS})
-	}
 	f.sawFull(full)
-	f.advance(at)
+	f.advance(full.logEnd().groups)
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.level = max(f.level, full.Level)
@@ -340,11 +343,16 @@ func (f *follower) takeFull(ctx context.Context, s Schedule) (started time.Time,
 	if err != nil {
 		return started, err
 	}
-	full := c.newest()
+	full, isOurs := c.newest(), false
 	if full != nil {
+		if isOurs, err = f.continuesBackup(ctx, full.logEnd()); err != nil {
+			return started, err
+		}
+	}
+	if isOurs { // a clone's backup is no base for this cluster's increments
 		f.sawFull(full)
 	}
-	if full == nil || f.now().Sub(full.Started).Abs() >= f.o.FullEvery || f.hasGap() {
+	if !isOurs || f.now().Sub(full.Started).Abs() >= f.o.FullEvery || f.hasGap() {
 		if full, err = f.Take(ctx, f.src); err != nil {
 			return started, err
 		}

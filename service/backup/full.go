@@ -54,11 +54,18 @@ type fullBackup struct {
 	wroteConfig bool     // true if this run wrote the repository's configuration
 	dir         string
 	marker      string
+	change      configChange
+
+	// What [fullBackup.inspect] and [fullBackup.compareHistory] have learned about the earlier backups.
+	earlier  *Catalog // empty if it cannot be read
+	latest   []logEnd
+	verified *verifier // nil unless a verification has completed
+	forked   bool
 }
 
 // Take takes a full backup and adds it to the repository.
 func (p *Repository) Take(ctx context.Context, src Source) (*Full, error) {
-	t, started := &fullBackup{Repository: p, src: src}, p.now()
+	t, started := &fullBackup{Repository: p, src: src, earlier: new(Catalog)}, p.now()
 	m, err := p.fetchMap(ctx, src)
 	if err != nil {
 		return nil, err
@@ -69,7 +76,7 @@ func (p *Repository) Take(ctx context.Context, src Source) (*Full, error) {
 			return nil, p.explain(opTake, err)
 		}
 	}
-	if _, _, err := p.checkConfig(ctx, m); err != nil {
+	if t.change, err = p.checkConfig(ctx, m); err != nil {
 		return nil, err
 	}
 	full, err := t.run(ctx, m, started)
@@ -78,10 +85,14 @@ func (p *Repository) Take(ctx context.Context, src Source) (*Full, error) {
 			err = chat.Plain(opTake, chat.Canceled, "the backup was interrupted: run it again, which reuses the attachments and tables already copied", err)
 		}
 		t.undo(ctx)
+		if found := t.findings(ctx, false); found != nil {
+			_ = report(ctx, src, tail.Progress{Cluster: m.Cluster, Findings: found}) // the error of the backup matters more
+		}
 		return nil, p.explain(opTake, err)
 	}
-	age := p.now().Sub(started).Milliseconds()
-	if err := report(ctx, src, tail.Progress{Cluster: m.Cluster, Saved: true, Full: true, AgeMS: max(age, 0)}); err != nil {
+	progress := tail.Progress{Cluster: m.Cluster, Saved: true, Full: true, Findings: t.findings(ctx, true)}
+	progress.AgeMS = max(p.now().Sub(started).Milliseconds(), 0)
+	if err := report(ctx, src, progress); err != nil {
 		p.o.Note("cannot report this backup to the nodes, so their metrics will not include the backup: " + humanize.Reason(err))
 	}
 	return full, nil
@@ -92,9 +103,9 @@ func report(ctx context.Context, src Source, progress tail.Progress) error {
 }
 
 func (t *fullBackup) run(ctx context.Context, m *shard.Map, started time.Time) (*Full, error) {
-	l, made, err := t.claim(ctx, m)
-	t.wroteConfig = made
-	if err != nil {
+	l := t.change.want
+	t.wroteConfig = t.change.has.Format == 0
+	if err := t.claim(ctx, t.change); err != nil {
 		return nil, err
 	}
 	name, err := t.begin(ctx, started)
@@ -104,15 +115,18 @@ func (t *fullBackup) run(ctx context.Context, m *shard.Map, started time.Time) (
 	full := &Full{Name: name, Path: t.objects.locate(fullDir + name), Manifest: Manifest{Cluster: m.Cluster, Started: started}}
 	full.Format = formatOf(l.Layout, l.encrypted())
 	stop := t.keepMarking(ctx)
-	err = t.fill(ctx, m, &full.Manifest)
+	t.inspect(ctx, &full.Manifest) // first, so that this backup replaces what is damaged
+	if err = t.fill(ctx, m, &full.Manifest); err == nil {
+		t.compareHistory(ctx, full)
+	}
 	stop()
 	if err != nil {
 		return nil, err
 	}
 	// Check the repository's configuration again. A concurrent first backup may have failed and removed it, or pruning may have removed
 	// this backup as abandoned.
-	_, has, err := t.checkConfig(ctx, m)
-	if err == nil && has.Format < l.Format {
+	now, err := t.checkConfig(ctx, m)
+	if err == nil && (now.has.Format < l.Format || now.damage != nil) {
 		err = t.put(ctx, configFile, l.encode())
 	}
 	if err == nil && full.Layout() == LayoutTables {
@@ -154,6 +168,12 @@ func (t *fullBackup) checkTables(ctx context.Context, m *Manifest) error {
 	list, err := t.objects.list(ctx, tablesDir)
 	if err != nil {
 		return err
+	}
+	listed := byName(list)
+	for _, table := range m.tables() {
+		if listed[table.name].archived { // this backup has found it readable, or has stored it again
+			return newError(opTake, chat.Unavailable, "the backup could not be restored, because %v", archivedDamage(table.name, ""))
+		}
 	}
 	return t.hasTables(ctx, m, sizesOf(list))
 }
@@ -266,10 +286,7 @@ func (t *fullBackup) fill(ctx context.Context, m *shard.Map, out *Manifest) erro
 		return err
 	}
 	out.Level, out.Map, out.Ended, out.Files, out.Key = m.Level, m.Append(nil), t.now(), files.count, key
-	if s.layout != LayoutTables {
-		return nil
-	}
-	return t.retainTables(ctx, out, &s.added)
+	return t.retain(ctx, out, &s.added)
 }
 
 func (p *Repository) fetchMap(ctx context.Context, src Source) (m *shard.Map, err error) {

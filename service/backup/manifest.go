@@ -38,6 +38,13 @@ type Manifest struct {
 	Files   FileCount `json:"files,omitzero"`
 	Names   []Part    `json:"names,omitempty"` // parts that list the attachment objects, one per line; never encrypted
 	Key     *Key      `json:"key,omitempty"`   // nil unless the backup is encrypted
+
+	// The fields below pass the state of recurring work to the next backup. A restore does not need them.
+	Rotation *Rotation `json:"rotation,omitempty"`  // nil if this backup verified nothing
+	FileLock *FileLock `json:"file_lock,omitempty"` // nil without Object Lock
+
+	// ForkedFrom names the backup that was the latest when this one began, if this one does not continue it; see [Fork].
+	ForkedFrom string `json:"forked_from,omitempty"`
 }
 
 // Group describes the snapshot of one Raft group.

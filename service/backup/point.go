@@ -39,6 +39,7 @@ type Point struct {
 	salts   []salt
 	files   *pointFiles
 	earlier *earlierPoints
+	forks   forkSearch
 	skipped error // the damage for which a later full backup is not used
 }
 
@@ -86,6 +87,9 @@ func (p *Repository) PointIn(ctx context.Context, at time.Time, e *Extent) (*Poi
 	}
 	pt, err := p.plan(ctx, c, at)
 	if err != nil {
+		return nil, err
+	}
+	if pt.forks.found, err = p.findForks(ctx, c); err != nil {
 		return nil, err
 	}
 	return pt, pt.unlock()
@@ -220,6 +224,7 @@ func (p *Repository) planFrom(ctx context.Context, c *Catalog, base *Full, at ti
 			err = p.checkSections(ctx, h)
 		}
 		if err == nil {
+			pt.forks.see(inc, h)
 			err = pt.add(inc, h, late)
 		}
 		if late && isCorruption(err) || !slices.ContainsFunc(pt.groups, func(g chain) bool { return !g.done }) {
@@ -401,6 +406,9 @@ func (pt *Point) Warnings() (all []string) {
 	}
 	if n := pt.catalog.DamagedFiles(); n > 0 {
 		all = append(all, fmt.Sprintf("%d attachments or previews in the destination are known to be damaged, and the restore may need them", n))
+	}
+	for _, text := range pt.forks.warnings() {
+		all = append(all, "WARNING: "+text)
 	}
 	if len(pt.OpenGaps) > 0 {
 		all = append(all, OpenGapsText(pt.OpenGaps, pt.Until))

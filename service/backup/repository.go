@@ -2,13 +2,12 @@ package backup
 
 import (
 	"cmp"
-	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"syscall"
 	"time"
@@ -17,7 +16,6 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/backoff"
-	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
 )
 
@@ -51,6 +49,7 @@ type Options struct {
 	Rate         int64               // rate limit for snapshots and their attachments, in bytes per second; 0 = unlimited
 	AdaptRate    bool                // exceed Rate while the cluster receives no writes, and as far as FullEvery requires
 	FullEvery    time.Duration       // interval between full backups
+	VerifyEvery  time.Duration       // the period in which full backups read all objects; 0 disables that
 	WithoutFiles bool
 	Layout       Layout       // switches the repository to this layout; see [Repository.withLayout]
 	Note         func(string) // receives notes about retries and skipped data; never called concurrently
@@ -81,6 +80,8 @@ type Repository struct {
 	streaming *atomic.Int64 // snapshots that nodes are sending
 	unstored  *unstoredFiles
 
+	warnedOfConfig *sync.Once
+
 	usesLocalClock bool // false once [Repository.UseClock] has supplied the cluster's
 }
 
@@ -95,6 +96,7 @@ func Open(dest string, o Options) (p *Repository, err error) {
 	p = &Repository{o: o, pace: newPacer(o.Rate, o.AdaptRate), stream: make(chan struct{}, o.streams), spare: make(chan *partBuffer, 2*o.streams)}
 	p.temp = &tempSpace{batchFiles: cmp.Or(o.batchFiles, defaultBatchFiles), note: o.Note}
 	p.streaming, p.unstored, p.usesLocalClock = new(atomic.Int64), new(unstoredFiles), usesLocalClock
+	p.warnedOfConfig = new(sync.Once)
 	info, absent := os.Stat(dest)
 	switch scheme, _, isURL := strings.Cut(dest, "://"); {
 	case isURL && scheme == "s3":
@@ -130,77 +132,6 @@ func (p *Repository) String() string { return p.objects.locate("") }
 func (p *Repository) UseClock(now func() time.Time) { p.o.now, p.usesLocalClock = now, false }
 
 func (p *Repository) now() time.Time { return p.o.now().UTC().Truncate(time.Millisecond) }
-
-const configBytesMax = 4 << 10
-
-// readConfig reads the repository's configuration. The returned text is nil if the destination is empty or does not exist yet.
-func (p *Repository) readConfig(ctx context.Context, op string) (l repoConfig, text []byte, err error) {
-	found, others, err := p.objects.findConfig(ctx)
-	if others && err == nil { // they may belong to a first backup that has just begun, and that wrote the configuration before them
-		found, others, err = p.objects.findConfig(ctx)
-	}
-	switch {
-	case err != nil:
-		return l, nil, p.explain(op, err)
-	case others && op == opTake:
-		return l, nil, newError(op, chat.Invalid, "%s contains files that are not backups: use an empty destination, or one created by chatnode backup", p)
-	case others:
-		return l, nil, newError(op, chat.Invalid, "%s contains files that are not backups: specify the destination that was passed to chatnode backup", p)
-	case found == nil:
-		return l, nil, nil
-	}
-	if text, err = p.get(ctx, configFile, 0, min(found.size, configBytesMax)); err != nil {
-		return l, nil, p.explain(op, err)
-	}
-	switch err := json.Unmarshal(text, &l); {
-	case err == nil && l.Format > Format:
-		return l, nil, newError(op, chat.UnsupportedVer, "the backups in %s were created by a newer version of chatnode: use that version", p)
-	case err != nil || !l.valid():
-		return l, nil, newError(op, chat.Corrupt,
-			"%s is corrupt: write new backups to another destination, and restore from a copy of this one", p.objects.locate(configFile))
-	}
-	return l, text, nil
-}
-
-// requireConfig is like readConfig, but fails if the repository has no configuration. Every read operation calls it first.
-func (p *Repository) requireConfig(ctx context.Context, op string) (repoConfig, error) {
-	l, text, err := p.readConfig(ctx, op)
-	if err == nil && text == nil {
-		err = newError(op, chat.NotFound, "there is no backup in %s: specify the destination that was passed to chatnode backup", p)
-	}
-	return l, err
-}
-
-// checkConfig returns the configuration for a new backup, and the stored one, which is zero if there is none. It fails if the repository
-// belongs to another cluster, or if only one of the repository and the new backup is encrypted.
-func (p *Repository) checkConfig(ctx context.Context, m *shard.Map) (want, has repoConfig, err error) {
-	encrypted := len(p.o.Recipients) > 0
-	has, text, err := p.readConfig(ctx, opTake)
-	switch {
-	case err != nil:
-	case text == nil:
-		want, err = p.withLayout(repoConfig{Format: formatOf(LayoutRows, encrypted), Cluster: m.Cluster}, true, m)
-	case has.Cluster != m.Cluster:
-		err = newError(opTake, chat.WrongClust,
-			"%s contains backups of cluster %s, but this is cluster %s: use a separate destination for each cluster", p, has.Cluster, m.Cluster)
-	case has.encrypted() == encrypted:
-		want, err = p.withLayout(has, false, m)
-	case has.encrypted():
-		err = newError(opTake, chat.Invalid, "the backups in %s are encrypted: pass the public key with --recipient", p)
-	default:
-		err = newError(opTake, chat.Invalid, "the backups in %s are not encrypted: use a separate destination for encrypted backups", p)
-	}
-	return want, has, err
-}
-
-// claim writes the repository's configuration for this cluster, unless it already exists and has the right layout.
-func (p *Repository) claim(ctx context.Context, m *shard.Map) (l repoConfig, made bool, err error) {
-	l, has, err := p.checkConfig(ctx, m)
-	if err != nil || l == has {
-		return l, false, err
-	}
-	return l, has.Format == 0, p.put(ctx, configFile, l.encode())
-}
 
 func newError(op string, code chat.Code, format string, args ...any) *chat.Error {
 	return chat.Plain(op, code, fmt.Sprintf(format, args...), nil)

@@ -2,7 +2,9 @@ package backup
 
 import (
 	"encoding/xml"
+	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -69,5 +71,71 @@ func TestSharedTablesStayLocked(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// A continuous backup runs for longer than the retention period of its bucket, and takes a full backup every ten days.
+func TestEverythingThatBackupsNeedStaysLocked(t *testing.T) {
+	t.Parallel()
+	eachLayout(t, func(t *testing.T, layout Layout) {
+		server := s3test.Start(t)
+		bucket := &lockedBucket{now: time.Now().Truncate(time.Second), until: map[string]time.Time{}}
+		server.Intercept(bucket.intercept)
+		s := newScene(t, 1, server.Address("b"), Options{Layout: layout})
+		s.share("a file")
+		base := s.full()
+		for round := range 4 {
+			s.share(fmt.Sprint("the file of round ", round))
+			s.CutLog(1)
+			s.increment()
+			bucket.mu.Lock()
+			bucket.now = bucket.now.AddDate(0, 0, 10)
+			bucket.mu.Unlock()
+			next := s.full()
+
+			list := func(prefix string) []object { return must(s.objects.list(t.Context(), prefix)) }
+			snapshot := must(s.readHeader(t.Context(), must(s.List(t.Context())).config, must(s.List(t.Context())).Increments[round])).Groups[0].Snapshot
+			needed := slices.Concat(list(filesDir), list(base.dir()), base.tables(), next.tables(), list(logDir)[round:], list(snapshot.dir()))
+			bucket.mu.Lock()
+			want := bucket.until["/media/b/"+next.dir()+manifestFile]
+			for _, o := range append(needed, object{name: configFile}) {
+				if got := bucket.until["/media/b/"+o.name]; got.Before(want) {
+					t.Errorf("in round %d, %s is locked until %v, but the backup until %v", round, o.name, got, want)
+				}
+			}
+			bucket.mu.Unlock()
+			base = next
+		}
+	})
+}
+
+// Daily backups extend the retention of an old attachment in each prefix.
+func TestRetentionOfAttachmentsIsExtendedInSteps(t *testing.T) {
+	t.Parallel()
+	const days, stepDays = 90, 30
+	began, total := time.Now(), 0
+	lockOn := func(d int) *FileLock {
+		return &FileLock{Listed: began.AddDate(0, 0, d), Until: began.AddDate(0, 0, d+31), StepDays: stepDays}
+	}
+	for d := 1; d <= days; d++ {
+		previous, lock, extended := lockOn(d-1), lockOn(d), 0
+		for prefix := range 256 {
+			o := object{name: fmt.Sprintf("%s%02x/name", filesDir, prefix), modified: began.Add(-time.Hour)}
+			if extra := lock.untilOf(o.name).Sub(lock.Until); extra < 0 || extra > stepDays*day {
+				t.Fatalf("%s is locked for %v longer than needed", o.name, extra)
+			}
+			if !previous.covers(o, lock.Until) {
+				extended++
+			}
+			if o.modified = previous.Listed; previous.covers(o, lock.Until) {
+				t.Fatal("an attachment that was stored again counts as locked")
+			}
+		}
+		if total += extended; extended > 256/stepDays+2 {
+			t.Errorf("on day %d, %d prefixes are extended", d, extended)
+		}
+	}
+	if want := 256 * days / stepDays; total < want-2 || total > want+2 {
+		t.Errorf("%d extensions in all, want about %d", total, want)
 	}
 }

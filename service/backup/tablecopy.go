@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
+	"fmt"
 	"hash"
 	"io"
 	"strings"
@@ -62,6 +63,7 @@ func (s *snapshotter) newTableCopier(ctx context.Context, g shard.GroupID) (*tab
 		return nil, err
 	}
 	var source object
+	var archived string
 	for _, o := range list { // a table sorts before its marker
 		name, inDir := strings.CutPrefix(o.name, c.dir)
 		if id, is := strings.CutPrefix(o.name, groupTablesDir(g)+sourcePrefix); is && shard.ValidNodeID(shard.NodeID(id)) && !o.modified.Before(source.modified) {
@@ -70,11 +72,19 @@ func (s *snapshotter) newTableCopier(ctx context.Context, g shard.GroupID) (*tab
 		if t, ok := s.salt.tableOf(name); ok && inDir && o.size == storedTableBytes(int64(t.Size), int64(len(empty))) {
 			c.has[name] = o
 		}
+		if _, has := c.has[name]; has && o.archived {
+			archived = o.name
+			delete(c.has, name)
+		}
 		// A marker that is older than its table is left over, because the destination forbids deletion.
 		if table, is := strings.CutSuffix(name, damagedSuffix); is && inDir && !o.modified.Before(c.has[table].modified) {
 			c.damaged[c.dir+table] = true
 			delete(c.has, table)
 		}
+	}
+	if archived != "" {
+		s.o.Note(fmt.Sprintf("warning: the bucket has archived tables of Raft group %d, such as %s. A restore cannot read them, so this backup stores "+
+			"those that it needs again: exclude the backups from the bucket's lifecycle rule", g, s.objects.locate(archived)))
 	}
 	c.ask.Source = c.source
 	return c, nil

@@ -1,10 +1,7 @@
 package backup
 
 import (
-	"bytes"
 	"context"
-	"io"
-	"maps"
 	"slices"
 	"time"
 
@@ -13,9 +10,6 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// faultsMax limits the number of problems that Verify lists.
-const faultsMax = 100
-
 // Verified is the result of [Repository.Verify].
 type Verified struct {
 	Backups     int       `json:"backups"` // full backups that have a manifest
@@ -23,64 +17,147 @@ type Verified struct {
 	Files       int       `json:"files"`          // previews included
 	Tables      int       `json:"tables"`         // each shared table counts once
 	Until       time.Time `json:"until,omitzero"` // time of the latest restore point
-	Locked      bool      `json:"locked"`         // encrypted, and no secret key was given: attachments were only checked for existence
+	Locked      bool      `json:"locked"`         // encrypted, and no secret key was given: only checksums were verified
 	Interrupted []string  `json:"interrupted"`    // full backups that are in progress or were interrupted
 	Faults      []string  `json:"faults"`         // empty if all backups are intact
+
+	Damaged int  `json:"damaged_objects"` // missing, corrupt or archived; Faults describes the first of them
+	Forked  bool `json:"forked"`          // see [Fork]
+
+	// UncheckedFiles is the number of encrypted attachments that were checked only for existence, because they have no checksum.
+	UncheckedFiles int `json:"unchecked_files,omitempty"`
 
 	// MissingFiles is the number of attachments that the backups of the latest restore point skipped.
 	MissingFiles int64 `json:"missing_files"`
 
-	// Unmarked lists corrupt tables that could not be marked for replacement, so the operator must delete them.
-	Unmarked []string `json:"unmarked_tables,omitempty"`
+	// Unmarked and UnmarkedFiles list corrupt tables and attachments that could not be marked for replacement, so the operator must delete them.
+	Unmarked      []string `json:"unmarked_tables,omitempty"`
+	UnmarkedFiles []string `json:"unmarked_files,omitempty"`
 
 	// OpenGaps is [Point.OpenGaps] of the latest restore point.
 	OpenGaps []shard.GroupID `json:"open_gaps,omitempty"`
 }
 
-type verifier struct {
-	*Repository
-	*Catalog
-	out        Verified
-	referenced map[string]salt
-	salts      map[string]salt // by key ID
-	checked    map[string]bool // names of the tables that have been read
+// Verify reads and checks all data that the repository's backups reference. Corruption is reported in the result, not as an error. It marks
+// corrupt objects, so that the next full backup stores them again.
+func (p *Repository) Verify(ctx context.Context) (Verified, error) {
+	out, err := p.verify(ctx)
+	return out, p.explain(opRead, err)
 }
 
-// Verify reads and checks all data that the repository's backups reference. Corruption is reported in the result, not as an error. It marks
-// corrupt tables, so that the next full backup stores them again.
-func (p *Repository) Verify(ctx context.Context) (Verified, error) {
+func (p *Repository) verify(ctx context.Context) (Verified, error) {
 	c, err := p.List(ctx)
 	if err != nil {
 		return Verified{}, err
 	}
-	v := &verifier{Repository: p, Catalog: c, referenced: map[string]salt{}, salts: map[string]salt{}, checked: map[string]bool{}}
-	v.out = Verified{Increments: len(c.Increments), Locked: c.Encrypted && len(p.o.Identities) == 0, Interrupted: []string{}, Faults: []string{}}
-	for _, step := range []func(context.Context) error{v.structure, v.fulls, v.increments, v.files, v.newestPoint} {
-		if err := v.found(step(ctx)); err != nil {
-			return Verified{}, p.explain(opRead, err)
+	locked := c.Encrypted && len(p.o.Identities) == 0
+	v, err := p.scan(ctx, c, scanOptions{share: everything, decode: !locked})
+	if err != nil {
+		return Verified{}, err
+	}
+	v.out.Locked = locked
+	if err := v.found(v.structure(ctx)); err != nil {
+		return Verified{}, err
+	}
+	if v.changedMarkers { // the restore point depends on them
+		if v.Catalog, err = p.catalog(ctx, c.config); err != nil {
+			return Verified{}, err
 		}
 	}
-	return v.out, nil
+	if v.forks.found, err = p.findForks(ctx, v.Catalog); err != nil {
+		return Verified{}, err
+	}
+	v.out.Forked, v.out.Faults = len(v.forks.warnings()) > 0, append(v.out.Faults, v.forks.warnings()...)
+	err = v.found(v.newestPoint(ctx))
+	return v.out, err
 }
 
-// found records a corruption error in the result. It returns any other error.
-func (v *verifier) found(err error) error {
-	if !isCorruption(err) {
-		return err
+// scanOptions selects what a [verifier] reads, and what it does about damage.
+type scanOptions struct {
+	share    share           // the objects to read, in addition to those that are marked or that a listing shows to be damaged
+	suspects map[string]bool // further objects to read
+
+	decode   bool // also decrypt and decode the objects, instead of verifying only their checksums
+	inBackup bool // repair manifests, and continue after an object that cannot be read
+}
+
+// verifier visits every object that the backups of a catalog need. It checks that all of them exist, and reads some or all.
+type verifier struct {
+	*Repository
+	*Catalog
+	scanOptions
+	findings
+
+	markers map[string]object // by the name of the marked object; an entry is removed when that object has been checked
+	files   *fileIndex        // the attachments that the backups need, tagged with an index into `salts`
+	salts   []salt
+	keyIDs  []string // of the salts
+}
+
+// scan runs a [verifier].
+func (p *Repository) scan(ctx context.Context, c *Catalog, o scanOptions) (*verifier, error) {
+	v := &verifier{Repository: p, Catalog: c, scanOptions: o, files: p.temp.newIndex()}
+	defer v.files.close()
+	v.out = Verified{Increments: len(c.Increments), Interrupted: []string{}, Faults: []string{}}
+	v.corrupt = map[string]bool{}
+	for _, step := range []func(context.Context) error{v.tables, v.fulls, v.increments, v.attachments, v.removeStaleMarkers} {
+		if err := step(ctx); err != nil {
+			return nil, err
+		}
 	}
-	if len(v.out.Faults) < faultsMax {
-		v.out.Faults = append(v.out.Faults, err.Error())
+	if v.out.Damaged == 0 {
+		return v, nil
 	}
-	return nil
+	if pruned, err := v.wasPruned(ctx); err != nil || !pruned {
+		return v, err
+	}
+	again, err := v.rescan(ctx) // what is missing may no longer be needed
+	if err != nil {
+		return nil, err
+	}
+	again.out.UncheckedFiles, again.changedMarkers, again.repaired = v.out.UncheckedFiles, true, again.repaired+v.repaired
+	again.unreadable = append(v.unreadable, again.unreadable...)
+	return again, nil
+}
+
+// rescan finds out which damage remains, without reading the intact objects again.
+func (v *verifier) rescan(ctx context.Context) (*verifier, error) {
+	c, err := v.catalog(ctx, v.config)
+	if err != nil {
+		return nil, err
+	}
+	return v.scan(ctx, c, scanOptions{suspects: v.corrupt, decode: v.decode, inBackup: v.inBackup})
+}
+
+// wasPruned reports whether backups have been removed since the catalog was read. Pruning begins with the manifests.
+func (v *verifier) wasPruned(ctx context.Context) (bool, error) {
+	now, err := v.listFulls(ctx)
+	if err != nil {
+		return false, err
+	}
+	for _, was := range v.Fulls {
+		remains := func(f *Full) bool { return f.Name == was.Name && len(f.manifests()) > 0 }
+		if len(was.manifests()) > 0 && !slices.ContainsFunc(now, remains) {
+			return true, nil
+		}
+	}
+	if len(v.Increments) == 0 {
+		return false, nil
+	}
+	oldest, err := v.objects.list(ctx, logDir)
+	return !slices.ContainsFunc(oldest, func(o object) bool { return o.name == v.Increments[0].name }), err
 }
 
 // structure verifies the parts of a repository that belong to no single backup: the configuration file and, in a tar file, the archive
 // structure.
 func (v *verifier) structure(ctx context.Context) error {
-	if _, text, err := v.readConfig(ctx, opRead); err != nil {
+	if _, damage, err := v.readConfig(ctx, opRead); err != nil {
 		return err
-	} else if !bytes.Equal(text, v.config.encode()) {
-		return corruptf("%s has been modified", configFile)
+	} else if damage != nil {
+		return damage
+	}
+	if !v.config.allowsTables() && slices.ContainsFunc(v.described(), func(f *Full) bool { return f.Layout() == LayoutTables }) {
+		return damagef(configFile, "has been modified")
 	}
 	if t, is := v.objects.(*tarFile); is {
 		return t.check()
@@ -88,20 +165,51 @@ func (v *verifier) structure(ctx context.Context) error {
 	return nil
 }
 
-func (v *verifier) saltOf(k *Key) (s salt, err error) {
-	if k == nil || v.out.Locked {
-		return nil, nil
+// saltOf returns the index of a key's salt in the field `salts`. The salt is nil unless the verifier decrypts.
+func (v *verifier) saltOf(k *Key) (int, error) {
+	id := ""
+	if k != nil && v.decode {
+		id = k.ID
+	} else {
+		k = nil
 	}
-	if v.salts[k.ID] == nil {
-		v.salts[k.ID], err = v.openKey(k)
+	if i := slices.Index(v.keyIDs, id); i >= 0 {
+		return i, nil
 	}
-	return v.salts[k.ID], err
+	s, err := v.openKey(k)
+	v.keyIDs, v.salts = append(v.keyIDs, id), append(v.salts, s)
+	return len(v.salts) - 1, err
 }
 
-func (v *verifier) name(names []string, s salt) {
-	for _, name := range names {
-		v.referenced[name] = s
+// tables verifies each shared table once. It also finds the damage markers, because some of them are among the tables.
+func (v *verifier) tables(ctx context.Context) error {
+	list, err := v.objects.list(ctx, tablesDir)
+	if err != nil {
+		return err
 	}
+	if err := v.listMarkers(ctx, list); err != nil {
+		return err
+	}
+	listed, seen, checks := byName(list), map[string]bool{}, v.newBatch(filesInFlight)
+	for _, f := range v.described() {
+		key, err := v.saltOf(f.Key)
+		if err != nil {
+			return err
+		}
+		s := v.salts[key]
+		read := func(ctx context.Context, o object) error { return v.checkTable(ctx, o, s, f.Key != nil) }
+		for _, want := range f.tables() {
+			if seen[want.name] {
+				continue
+			}
+			seen[want.name] = true
+			if err := checks.add(ctx, objectCheck{want: want, listed: listed[want.name], read: read}); err != nil {
+				return err
+			}
+		}
+	}
+	v.out.Tables = len(seen)
+	return checks.flush(ctx)
 }
 
 func (v *verifier) fulls(ctx context.Context) error {
@@ -111,74 +219,101 @@ func (v *verifier) fulls(ctx context.Context) error {
 			continue
 		}
 		v.out.Backups++
-		if f.Fault != nil {
+		if !f.hasManifest() {
 			_ = v.found(corruptf("%s: %v", fullDir+f.Name, f.Fault))
-		}
-		if f.Fault != nil && !f.lacksTables {
 			continue
 		}
-		if f.Layout() == LayoutTables && !v.config.allowsTables() {
-			_ = v.found(corruptf("%s has been modified", configFile))
-		}
-		if err := v.tables(ctx, f); err != nil {
+		if err := v.manifests(ctx, f); err != nil {
 			return err
 		}
-		if err := v.snapshots(ctx, f.dir(), f.Key, f.Names, f.Groups...); err != nil {
+		if err := v.snapshots(ctx, f.dir(), byName(f.objects), f.Key, f.Names, f.Groups...); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// tables verifies the tables of a backup that no earlier backup shares.
-func (v *verifier) tables(ctx context.Context, f *Full) error {
-	s, err := v.saltOf(f.Key)
-	if err != nil {
-		return err
-	}
-	check := func(ctx context.Context, o object) (struct{}, error) {
-		if f.lacksTables { // the next backup replaces such a table without a marker
-			if found, err := v.objects.stat(ctx, o.name); err != nil || found == nil || found.size != o.size {
-				return struct{}{}, err
-			}
+// manifests verifies both copies of a backup's manifest. During a backup, it replaces a damaged one.
+func (v *verifier) manifests(ctx context.Context, f *Full) error {
+	var intact []byte
+	damage := map[string]error{manifestFile: damagef(f.dir()+manifestFile, "is missing"), manifestCopyFile: nil} // earlier releases store no copy
+	for _, o := range f.manifests() {
+		name := o.name[len(f.dir()):]
+		switch _, text, err := v.readManifestFile(ctx, o); {
+		case err == nil:
+			intact = text
+			delete(damage, name)
+		case isCorruption(err):
+			damage[name] = err
+		default:
+			return v.unread(err)
 		}
-		return struct{}{}, v.checkTable(ctx, o, s, f.Key != nil)
 	}
-	unread := slices.DeleteFunc(f.tables(), func(o object) bool { return v.checked[o.name] })
-	return inOrder(ctx, filesInFlight, unread, check, func(o object, _ struct{}, err error) error {
-		v.checked[o.name] = true
-		v.out.Tables++
-		if isCorruption(err) && !v.markDamaged(ctx, o.name) && len(v.out.Unmarked) < faultsMax {
-			v.out.Unmarked = append(v.out.Unmarked, v.objects.locate(o.name))
+	for name, why := range damage {
+		canRepair := v.inBackup && intact != nil
+		if !canRepair || v.put(ctx, f.dir()+name, intact) != nil {
+			_ = v.found(why)
+		} else if why != nil {
+			v.repaired++
+			v.o.Note("warning: restored a manifest from its other copy, because " + why.Error())
 		}
-		return v.found(err)
-	})
+	}
+	return nil
 }
 
 // snapshots verifies the Raft group snapshots in dir, and records the attachments that they reference.
-func (v *verifier) snapshots(ctx context.Context, dir string, k *Key, names []Part, groups ...Group) error {
-	s, err := v.saltOf(k)
+func (v *verifier) snapshots(ctx context.Context, dir string, listed map[string]object, k *Key, names []Part, groups ...Group) error {
+	key, err := v.saltOf(k)
 	if err != nil {
 		return err
 	}
 	for _, g := range groups {
-		if err := v.found(v.group(ctx, stream{dir, g.Parts, k != nil}, g, s)); err != nil {
+		s := stream{dir, g.Parts, k != nil}
+		checks := v.partChecks(s, listed)
+		if v.decode && slices.ContainsFunc(checks, v.isDue) {
+			err = v.afterReading(ctx, checks, v.decodeSnapshot(ctx, s, &g, v.salts[key]))
+		} else {
+			err = v.run(ctx, partsInFlight, checks)
+		}
+		if err != nil {
 			return err
 		}
 	}
-	list, err := v.readNames(ctx, dir, names)
-	v.name(list, s)
-	return v.found(err)
+	err = v.eachName(ctx, dir, names, func(name string) error { return v.need(name, key) })
+	return v.afterReading(ctx, v.partChecks(stream{dir: dir, parts: names}, listed), err)
 }
 
-func (v *verifier) group(ctx context.Context, s stream, want Group, hidden salt) error {
-	if v.out.Locked {
-		return inOrder(ctx, partsInFlight, s.parts,
-			func(ctx context.Context, part Part) ([]byte, error) { return v.check(ctx, s.stored(part)) },
-			func(_ Part, _ []byte, err error) error { return err })
+func (v *verifier) partChecks(s stream, listed map[string]object) (all []objectCheck) {
+	for _, part := range s.parts {
+		at := s.stored(part)
+		all = append(all, objectCheck{want: object{name: at.name, size: at.size}, listed: listed[at.name], read: func(ctx context.Context, _ object) error {
+			_, err := v.check(ctx, at)
+			return err
+		}})
 	}
+	return all
+}
+
+// afterReading records the result of reading a whole stream. That stops at the first damaged part, so the others are then read one by one.
+func (v *verifier) afterReading(ctx context.Context, parts []objectCheck, result error) error {
+	if result != nil && !isCorruption(result) {
+		return v.unread(result)
+	}
+	for i := range parts {
+		if parts[i].suspect = result != nil; result == nil {
+			parts[i].read = func(context.Context, object) error { return nil }
+		}
+	}
+	before := v.out.Damaged
+	if err := v.run(ctx, partsInFlight, parts); err != nil || result == nil || v.out.Damaged > before {
+		return err
+	}
+	return v.record(ctx, parts[0].want.name, true, result) // the checksums are right, but the content is not
+}
+
+func (v *verifier) decodeSnapshot(ctx context.Context, s stream, want *Group, hidden salt) error {
 	if want.Tables != nil {
-		_, err := v.readListing(ctx, s, &want, hidden)
+		_, err := v.readListing(ctx, s, want, hidden)
 		return err
 	}
 	survey := store.NewSurvey()
@@ -191,71 +326,129 @@ func (v *verifier) group(ctx context.Context, s stream, want Group, hidden salt)
 	return nil
 }
 
+// increments reads the header of every incremental backup, because only the next one shows that one is missing.
 func (v *verifier) increments(ctx context.Context) error {
+	if len(v.Increments) == 0 {
+		return nil
+	}
+	list, err := v.objects.list(ctx, snapshotsDir)
+	if err != nil {
+		return err
+	}
+	snapshots, checks := byName(list), v.newBatch(objectsInFlight)
 	var reached []uint64 // last log index per group in the increments so far; nil if unknown
-	return v.eachHeader(ctx, v.config, v.Increments, func(inc Increment, h *header, err error) error {
-		if err != nil {
+	err = v.eachHeader(ctx, v.config, v.Increments, func(inc Increment, h *header, unusable error) error {
+		check := objectCheck{want: object{name: inc.name, size: inc.Bytes}, listed: inc.object, suspect: unusable != nil}
+		check.read = func(ctx context.Context, _ object) error {
+			if unusable != nil {
+				return unusable
+			}
+			return v.segments(ctx, h)
+		}
+		if err := checks.add(ctx, check); err != nil || unusable != nil {
 			reached = nil
-			return v.found(err)
-		}
-		for len(reached) < len(h.Groups) {
-			reached = append(reached, 0)
-		}
-		s, err := v.saltOf(h.Key)
-		if err != nil {
 			return err
 		}
-		v.name(h.Names, s)
-		for i := range h.Groups {
-			if err := v.found(v.section(ctx, inc, h, &h.Groups[i], reached[i])); err != nil {
-				return err
-			}
-			reached[i] = max(reached[i], h.Groups[i].Last)
-		}
-		return nil
+		v.forks.see(inc, h)
+		reached = v.continueLogs(inc, h, reached)
+		return v.referencesOf(ctx, h, snapshots)
 	})
+	if err != nil {
+		return err
+	}
+	return checks.flush(ctx)
 }
 
-// section verifies one Raft group's section of an incremental backup. It also checks that the section continues from an earlier section or
-// from a full backup.
-func (v *verifier) section(ctx context.Context, inc Increment, h *header, s *section, reached uint64) (err error) {
-	begins := func(f *Full) bool { return int(s.Group) <= len(f.Groups) && f.Groups[s.Group-1].Index == s.After }
-	switch {
-	case s.Snapshot != nil:
-		return v.snapshots(ctx, s.Snapshot.dir(), h.Key, s.Snapshot.Names, s.Snapshot.Group)
-	case reached > 0 && s.After > reached && s.After != s.Gap && !slices.ContainsFunc(v.Fulls, begins):
-		return corruptf("log entries %d to %d of Raft group %d are missing before %s", reached+1, s.After, s.Group, inc.name)
-	case s.Bytes == 0:
-	case v.out.Locked:
-		_, err = v.check(ctx, s.at)
-	default:
-		_, err = v.readSegment(ctx, s)
+func (v *verifier) segments(ctx context.Context, h *header) (err error) {
+	if !v.decode {
+		return v.checkSections(ctx, h)
+	}
+	for i := 0; i < len(h.Groups) && err == nil; i++ {
+		if h.Groups[i].Bytes > 0 {
+			_, err = v.readSegment(ctx, &h.Groups[i])
+		}
 	}
 	return err
 }
 
-func (v *verifier) files(ctx context.Context) error {
-	list, err := v.objects.list(ctx, filesDir)
+// continueLogs checks that each section of an incremental backup continues from an earlier section or from a full backup. It returns the
+// log indexes that have then been reached.
+func (v *verifier) continueLogs(inc Increment, h *header, reached []uint64) []uint64 {
+	for len(reached) < len(h.Groups) {
+		reached = append(reached, 0)
+	}
+	var missing error
+	for i, s := range h.Groups {
+		begins := func(f *Full) bool { return i < len(f.Groups) && f.Groups[i].Index == s.After }
+		skips := reached[i] > 0 && s.After > reached[i]
+		isDeliberate := s.Snapshot != nil || s.After == s.Gap
+		if skips && !isDeliberate && !slices.ContainsFunc(v.Fulls, begins) {
+			missing = corruptf("log entries %d to %d of Raft group %d are missing before %s", reached[i]+1, s.After, s.Group, inc.name)
+		}
+		reached[i] = max(reached[i], s.Last)
+	}
+	_ = v.found(missing)
+	return reached
+}
+
+// referencesOf verifies the snapshots of an incremental backup, and records its attachments.
+func (v *verifier) referencesOf(ctx context.Context, h *header, snapshots map[string]object) error {
+	key, err := v.saltOf(h.Key)
 	if err != nil {
 		return err
 	}
-	sizes := sizesOf(list)
-	v.out.Files = len(v.referenced)
-	return inOrder(ctx, filesInFlight, slices.Sorted(maps.Keys(v.referenced)), func(ctx context.Context, name string) (int64, error) {
-		size, ok := sizes[name]
-		if !ok {
-			return 0, damagef(name, "is missing")
+	for _, name := range h.Names {
+		if err := v.need(name, key); err != nil {
+			return err
 		}
-		if v.out.Locked {
-			return 0, nil
+	}
+	for _, s := range h.Groups {
+		if s.Snapshot == nil {
+			continue
 		}
-		r, err := v.openFile(ctx, object{name: name, size: size}, v.referenced[name])
+		if err := v.snapshots(ctx, s.Snapshot.dir(), snapshots, h.Key, s.Snapshot.Names, s.Snapshot.Group); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// need records that a backup references an attachment.
+func (v *verifier) need(name string, key int) error {
+	id, ok := parseFileID(name)
+	if !ok {
+		return v.found(corruptf("a backup references %q, which is not the name of an attachment", name))
+	}
+	return v.files.put(id, fileInfo{tag: int64(key)})
+}
+
+func (v *verifier) attachments(ctx context.Context) error {
+	existing := v.temp.newIndex()
+	defer existing.close()
+	if _, err := v.indexFiles(ctx, existing); err != nil {
+		return err
+	}
+	if err := existing.compact(); err != nil {
+		return err
+	}
+	checks := v.newBatch(smallObjectsInFlight)
+	err := v.files.each(func(id fileID, needed fileInfo) error {
+		v.out.Files++
+		s := v.salts[needed.tag]
+		check := objectCheck{want: object{name: id.name()}, read: func(ctx context.Context, o object) error { return v.checkFile(ctx, o, s) }}
+		info, found, err := existing.get(id)
 		if err != nil {
-			return 0, err
+			return err
 		}
-		defer r.Close()
-		return io.Copy(io.Discard, r)
-	}, func(_ string, _ int64, err error) error { return v.found(err) })
+		if found {
+			check.listed = object{name: check.want.name, size: info.size, archived: info.tag == fileArchived}
+		}
+		return checks.add(ctx, check)
+	})
+	if err != nil {
+		return err
+	}
+	return checks.flush(ctx)
 }
 
 // newestPoint checks that the repository has a usable restore point.

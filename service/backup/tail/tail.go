@@ -144,6 +144,23 @@ type Progress struct {
 	AgeMS int64 `json:"age_ms,omitempty"`
 
 	Overdue *Overdue `json:"overdue,omitempty"` // set while a continuous backup is running
+
+	Findings *Findings `json:"findings,omitempty"` // set after a verification; release 0.8.0 ignores it
+}
+
+// DestinationBytesMax limits the length of [Findings.Destination].
+const DestinationBytesMax = 512
+
+// Findings is the state of a backup destination, according to a full backup or to chatnode backup verify.
+type Findings struct {
+	Destination string `json:"destination"`
+	Damaged     int    `json:"damaged,omitempty"`  // objects that kept backups need, and that are missing, corrupt or archived
+	Repaired    int    `json:"repaired,omitempty"` // further ones that this backup has replaced
+	Forked      bool   `json:"forked,omitempty"`   // the backups belong to two histories of the cluster
+
+	// TestFailed is true if chatnode backup verify has failed for another reason than those above. It is nil in the report of a backup,
+	// which cannot tell.
+	TestFailed *bool `json:"test_failed,omitempty"`
 }
 
 // Overdue is how far a continuous backup is behind its schedule.

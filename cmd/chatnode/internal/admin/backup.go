@@ -22,19 +22,21 @@ import (
 // backupFlags holds the flags of chatnode backup.
 type backupFlags struct {
 	asJSON, withoutFiles, follow, incremental, deep bool
-	allowMissingIdentity                            bool
+	allowMissingIdentity, report                    bool
 	recipients                                      []string
 	layout                                          string
 	rate                                            byteRate
-	every, fullEvery, keep                          time.Duration
+	every, fullEvery, keep, verifyEvery             time.Duration
 }
 
 // backupVerbs maps each verb that may precede DEST to the flags that it accepts. The verbs are not cobra subcommands,
 // so that a backup directory named "list" remains a valid DEST.
-var backupVerbs = map[string][]string{"list": {"json"}, "verify": {"json", "deep", "identity", "allow-missing-identity"}, "prune": {"json", "keep"}}
+var backupVerbs = map[string][]string{
+	"list": {"json"}, "verify": {"json", "deep", "identity", "allow-missing-identity", "report"}, "prune": {"json", "keep"},
+}
 
 func (a *app) backupCommand() *cobra.Command {
-	f := backupFlags{rate: 12 << 20, every: 10 * time.Second, fullEvery: 24 * time.Hour}
+	f := backupFlags{rate: 12 << 20, every: 10 * time.Second, fullEvery: 24 * time.Hour, verifyEvery: 7 * 24 * time.Hour}
 	cmd := &cobra.Command{
 		Use:   "backup [list|verify|prune] DEST",
 		Short: "Create, list, verify or prune backups",
@@ -51,6 +53,10 @@ With the layout "tables", full backups also share the storage engine's table
 files: each backup stores only those that have changed, and resumes after an
 interruption. A new directory or S3 destination gets this layout from feature
 level 8. With "rows", each full backup has its own copy of all messages.
+
+Each full backup first verifies a part of the earlier backups, so that all of
+them are read once per --verify-every. It stores damaged objects again if the
+cluster still has them, and reports the result to the nodes for their alerts.
 
 You can connect to any node. If that node fails, the backup continues from
 another node.
@@ -89,6 +95,7 @@ The following forms do not need a running cluster:
 	fs.DurationVar(&f.every, "every", f.every, "interval between incremental backups (requires --follow)")
 	fs.DurationVar(&f.fullEvery, "full-every", f.fullEvery, "interval between full backups (requires --follow)")
 	fs.DurationVar(&f.keep, "keep", 0, "how far back restores must stay possible, such as 14d; backups not needed for that are deleted (default: keep all)")
+	fs.DurationVar(&f.verifyEvery, "verify-every", f.verifyEvery, "period in which full backups read and verify everything in DEST (0 = never)")
 	fs.Var(&f.rate, "rate",
 		"fixed limit per second for reading snapshots and files, such as 50MiB (0 = unlimited); "+
 			"the default limit rises while the cluster is idle, and to finish in half of --full-every")
@@ -97,6 +104,7 @@ The following forms do not need a running cluster:
 	fs.BoolVar(&f.deep, "deep", false, "with \"backup verify\", also run a test restore and check every restored conversation")
 	fs.BoolVar(&f.allowMissingIdentity, "allow-missing-identity", false,
 		"with --deep, skip the test restore instead of failing if the backups are encrypted and --identity is not given")
+	fs.BoolVar(&f.report, "report", false, "with \"backup verify\", send the result to the cluster at --addr, for its alerts")
 	identityFlag(fs)
 	cli.ConnectionFlags(fs)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error { return a.runBackup(cmd, &f, args) }
@@ -112,6 +120,8 @@ func (f *backupFlags) check(fs *pflag.FlagSet, args []string) (err error) {
 			err = cli.UsageError(fmt.Sprintf("--%s cannot be used with backup %s", name, args[0]))
 		case len(args) == 1 && (name == "deep" || name == "identity" || name == "allow-missing-identity"):
 			err = cli.UsageError(fmt.Sprintf("--%s applies only to backup verify; to encrypt a backup, use --recipient", name))
+		case len(args) == 1 && name == "report":
+			err = cli.UsageError("--report applies only to backup verify; a backup always reports to the cluster")
 		case !f.follow && (name == "every" || name == "full-every"):
 			err = cli.UsageError(fmt.Sprintf("--%s requires --follow", name))
 		}
@@ -119,6 +129,8 @@ func (f *backupFlags) check(fs *pflag.FlagSet, args []string) (err error) {
 	switch {
 	case fs.Changed("keep") && f.keep <= 0:
 		return cli.UsageError("--keep must be a positive duration, such as 14d; omit it to keep all backups")
+	case f.verifyEvery < 0:
+		return cli.UsageError("--verify-every must be a duration, such as 30d, or 0 to verify nothing")
 	case fs.Changed("layout") && f.layout != string(backup.LayoutTables) && f.layout != string(backup.LayoutRows):
 		return cli.UsageError("--layout must be tables or rows")
 	case f.follow && f.incremental:
@@ -136,7 +148,7 @@ func (a *app) runBackup(cmd *cobra.Command, f *backupFlags, args []string) error
 		})
 	}
 	o := backup.Options{Rate: int64(f.rate), AdaptRate: !cmd.Flags().Changed("rate"), FullEvery: f.fullEvery, WithoutFiles: f.withoutFiles}
-	o.Layout, o.ShowProgress = backup.Layout(f.layout), a.showBackupProgress
+	o.Layout, o.VerifyEvery, o.ShowProgress = backup.Layout(f.layout), f.verifyEvery, a.showBackupProgress
 	for _, key := range f.recipients {
 		if err := o.Recipients.Add(key); err != nil {
 			return cli.UsageError("--recipient: " + err.Error())
@@ -153,7 +165,7 @@ func (a *app) runBackup(cmd *cobra.Command, f *backupFlags, args []string) error
 		case "list":
 			return a.listBackups(ctx, repo, f.asJSON)
 		case "verify":
-			return a.verifyBackups(ctx, repo, f)
+			return a.verifyAndReport(cmd, repo, f)
 		}
 		return a.prune(ctx, repo, f)
 	}
@@ -172,6 +184,23 @@ func (a *app) runBackup(cmd *cobra.Command, f *backupFlags, args []string) error
 	src := newBackupSource(c, f.every)
 	err = c.Node.RetryAfterClockJump(ctx, func() error { return a.takeBackup(ctx, repo, src, f) })
 	return errors.Join(err, repo.Unstored())
+}
+
+// verifyAndReport runs backup verify. A cluster that cannot be reached does not change its result.
+func (a *app) verifyAndReport(cmd *cobra.Command, repo *backup.Repository, f *backupFlags) error {
+	var v verifiedBackups
+	failed := a.verifyBackups(cmd.Context(), repo, f, &v)
+	if !f.report || cmd.Context().Err() != nil {
+		return failed
+	}
+	c, err := a.Connect(cmd)
+	if err == nil {
+		err = repo.ReportVerification(cmd.Context(), newBackupSource(c, f.every), &v.Verified, failed != nil)
+	}
+	if err != nil {
+		a.noteBackup("warning: cannot report the result to the nodes, so it raises no alert: " + humanize.Reason(err))
+	}
+	return failed
 }
 
 func (a *app) takeBackup(ctx context.Context, repo *backup.Repository, src backup.Source, f *backupFlags) error {

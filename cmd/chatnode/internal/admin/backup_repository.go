@@ -148,13 +148,12 @@ type verifiedBackups struct {
 	Uploads  *backup.FileCount `json:"restored_files,omitempty"`
 }
 
-func (a *app) verifyBackups(ctx context.Context, repo *backup.Repository, f *backupFlags) (err error) {
+func (a *app) verifyBackups(ctx context.Context, repo *backup.Repository, f *backupFlags, v *verifiedBackups) (err error) {
 	if f.deep && !f.allowMissingIdentity { // report a missing decryption key before reading all the backups
 		if _, err := repo.Point(ctx, time.Time{}); chat.CodeOf(err) == chat.Invalid {
 			return err
 		}
 	}
-	var v verifiedBackups
 	if v.Verified, err = repo.Verify(ctx); err != nil {
 		return err
 	}
@@ -162,7 +161,7 @@ func (a *app) verifyBackups(ctx context.Context, repo *backup.Repository, f *bac
 	if f.deep && v.Locked {
 		a.noteBackup("the test restore was SKIPPED, because the backups are encrypted: pass the private key with --identity to include it")
 	} else if f.deep && !v.Until.IsZero() {
-		if err := testRestore(ctx, repo, &v); err != nil && v.Sound {
+		if err := testRestore(ctx, repo, v); err != nil && v.Sound {
 			return err
 		} else if err != nil {
 			v.Faults = append(v.Faults, humanize.Of(err))
@@ -171,7 +170,7 @@ func (a *app) verifyBackups(ctx context.Context, repo *backup.Repository, f *bac
 	if f.asJSON {
 		err = cli.WriteJSON(a.Stdout, v)
 	} else {
-		err = a.writeVerified(&v)
+		err = a.writeVerified(v)
 	}
 	if err == nil && !v.Sound {
 		return cli.ExitError(cli.ExitFailure)
@@ -211,8 +210,9 @@ func (a *app) writeVerified(v *verifiedBackups) error {
 	for _, name := range v.Interrupted {
 		fmt.Fprintf(a.Stdout, "%s cannot be restored: it is still in progress or was interrupted\n", name)
 	}
-	if v.Locked && v.Files > 0 {
-		fmt.Fprintln(a.Stdout, "the encrypted files and previews were checked only for existence: add --identity to verify their content")
+	if v.UncheckedFiles > 0 {
+		fmt.Fprintf(a.Stdout, "%d encrypted files and previews have no checksum, and were checked only for existence: add --identity to verify their content\n",
+			v.UncheckedFiles)
 	}
 	if v.MissingFiles > 0 {
 		fmt.Fprintln(a.Stdout, "in the latest state, "+missingFilesText(v.MissingFiles))
@@ -238,8 +238,14 @@ func (a *app) writeVerified(v *verifiedBackups) error {
 	for _, table := range v.Unmarked {
 		fmt.Fprintln(a.Stdout, "delete this corrupt table, which could not be marked for replacement: "+cli.OneLine(table))
 	}
+	for _, file := range v.UnmarkedFiles {
+		fmt.Fprintln(a.Stdout, "delete this corrupt file, which could not be marked for replacement: "+cli.OneLine(file))
+	}
+	if v.Damaged > len(v.Faults) {
+		fmt.Fprintf(a.Stdout, "%d objects are damaged in all\n", v.Damaged)
+	}
 	if !v.Sound {
-		return a.Printf("delete any corrupt files under files/ in the destination, then take a new full backup; " +
+		return a.Printf("take a new full backup, which stores damaged tables and files again if the cluster still has them; " +
 			"chatnode restore --dry-run shows what can still be restored\n")
 	}
 	return a.Printf("sound: the backups are intact and contain all writes acknowledged before %s\n", backup.FormatTime(v.Until))

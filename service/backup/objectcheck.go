@@ -1,0 +1,230 @@
+package backup
+
+import (
+	"context"
+	"errors"
+	"io"
+	"os"
+	"slices"
+	"strings"
+	"syscall"
+)
+
+const (
+	faultsMax     = 100 // problems that a verification describes
+	unreadableMax = 32  // objects that cannot be read before the verification within a backup gives up
+	objectsAtOnce = 256 // in a batch
+
+	smallObjectsInFlight = 32 // for attachments, whose requests take longer than their content
+
+	// decodedMarker is the content of a damage marker that a verification of checksums must not remove, because it might miss the damage.
+	decodedMarker = "found by decoding\n"
+)
+
+// findings is what a [verifier] has found so far.
+type findings struct {
+	out        Verified
+	corrupt    map[string]bool // the damaged objects that look intact in a listing
+	forks      forkSearch
+	unreadable []error // errors that say nothing about the object, such as a denied request
+	repaired   int
+
+	changedMarkers bool
+}
+
+// found records a corruption error. It returns any other error.
+func (f *findings) found(err error) error {
+	if !isCorruption(err) {
+		return err
+	}
+	if f.out.Damaged++; len(f.out.Faults) < faultsMax {
+		f.out.Faults = append(f.out.Faults, err.Error())
+	}
+	return nil
+}
+
+// unread handles an error that says nothing about an object. Within a backup, one such object must not keep the others from being read.
+func (v *verifier) unread(err error) error {
+	if !v.inBackup || len(v.unreadable) >= unreadableMax {
+		return err
+	}
+	v.unreadable = append(v.unreadable, err)
+	return nil
+}
+
+// objectCheck is the verification of one object.
+type objectCheck struct {
+	want    object // its size is 0 if no backup records it
+	listed  object // zero if the listing lacks the object
+	suspect bool
+	read    func(context.Context, object) error
+
+	marker *object // set when the check is about to run
+}
+
+func (c *objectCheck) looksIntact() bool {
+	hasSize := c.want.size == 0 || c.want.size == c.listed.size
+	return c.listed.name != "" && hasSize && !c.listed.archived
+}
+
+func (v *verifier) isDue(c objectCheck) bool {
+	_, isMarked := v.markers[c.want.name]
+	isSuspect := isMarked || c.suspect || v.suspects[c.want.name]
+	return isSuspect || !c.looksIntact() || v.share.has(c.want.name)
+}
+
+// batch runs checks concurrently, without holding all of them.
+type batch struct {
+	*verifier
+	concurrency int
+	checks      []objectCheck
+}
+
+func (v *verifier) newBatch(concurrency int) *batch {
+	return &batch{verifier: v, concurrency: concurrency}
+}
+
+func (b *batch) add(ctx context.Context, c objectCheck) error {
+	if b.isDue(c) {
+		b.checks = append(b.checks, c)
+	}
+	if len(b.checks) < objectsAtOnce {
+		return nil
+	}
+	return b.flush(ctx)
+}
+
+func (b *batch) flush(ctx context.Context) error {
+	checks := b.checks
+	b.checks = nil
+	return b.run(ctx, b.concurrency, checks)
+}
+
+// run runs the checks that are due, and updates the damage markers of their objects.
+func (v *verifier) run(ctx context.Context, concurrency int, checks []objectCheck) error {
+	var due []objectCheck
+	for _, c := range checks {
+		if marker, isMarked := v.markers[c.want.name]; isMarked {
+			c.marker = &marker
+		}
+		if v.isDue(c) {
+			due = append(due, c)
+		}
+	}
+	return inOrder(ctx, concurrency, due, v.examine, func(c objectCheck, needsMarker bool, err error) error {
+		delete(v.markers, c.want.name)
+		switch {
+		case errors.Is(err, errNoChecksum):
+			v.out.UncheckedFiles++
+		case isCorruption(err):
+			return v.record(ctx, c.want.name, needsMarker, err)
+		case err != nil:
+			return v.unread(err)
+		case c.marker != nil:
+			v.changedMarkers = true
+			_ = v.objects.remove(ctx, c.marker.name) // some buckets forbid deletion
+		}
+		return nil
+	})
+}
+
+// examine returns the damage of an object, and whether it needs a new marker to make that known. It is safe for concurrent use.
+func (v *verifier) examine(ctx context.Context, c objectCheck) (needsMarker bool, _ error) {
+	name, o := c.want.name, &c.listed
+	if o.archived && v.inBackup { // a rule may have archived millions
+		return false, archivedDamage(name, "")
+	}
+	if !c.looksIntact() || c.marker != nil { // the listing may be incomplete or outdated
+		var err error
+		if o, err = v.objects.stat(ctx, name); err != nil {
+			return false, err
+		}
+	}
+	switch {
+	case o == nil:
+		return false, damagef(name, "is missing")
+	case c.want.size > 0 && o.size != c.want.size:
+		return false, damagef(name, "has %d bytes instead of %d", o.size, c.want.size)
+	}
+	isMarked := c.marker != nil && !c.marker.modified.Before(o.modified)
+	if isMarked && c.marker.size > 0 && !v.decode {
+		return false, damagef(name, "is corrupt, according to chatnode backup verify")
+	}
+	switch err := c.read(ctx, *o); {
+	case errors.Is(err, syscall.EIO):
+		return !isMarked, damagef(name, "cannot be read: %v", err)
+	case isArchived(err): // no listing shows the archive tiers of Intelligent-Tiering, so this backup would reuse the object
+		return v.inBackup && !isMarked, err
+	case errors.Is(err, os.ErrNotExist), isMissing(err):
+		return false, damagef(name, "is missing")
+	default:
+		return !isMarked, err
+	}
+}
+
+func isMissing(err error) bool {
+	damage, is := damageIn(err)
+	return is && damage.problem == "is missing"
+}
+
+// record adds a damaged object to the findings.
+func (v *verifier) record(ctx context.Context, name string, needsMarker bool, damage error) error {
+	if !needsMarker {
+		return v.found(damage)
+	}
+	var content []byte
+	if v.decode {
+		content = []byte(decodedMarker)
+	}
+	v.corrupt[name], v.changedMarkers = true, true
+	isListable := v.Prunable() == nil && len(v.out.Unmarked)+len(v.out.UnmarkedFiles) < faultsMax
+	switch {
+	case v.markDamaged(ctx, name, content...), !isListable:
+	case strings.HasPrefix(name, tablesDir):
+		v.out.Unmarked = append(v.out.Unmarked, v.objects.locate(name))
+	case strings.HasPrefix(name, filesDir):
+		v.out.UnmarkedFiles = append(v.out.UnmarkedFiles, v.objects.locate(name))
+	}
+	return v.found(damage)
+}
+
+// listMarkers finds all damage markers, whether or not they are current. The argument `tables` is the listing of [tablesDir].
+func (v *verifier) listMarkers(ctx context.Context, tables []object) error {
+	others, err := v.objects.list(ctx, damagedDir)
+	v.markers = map[string]object{}
+	for _, o := range slices.Concat(tables, others) {
+		if name, isMarker := markedBy(o.name); isMarker {
+			v.markers[name] = o
+		}
+	}
+	return err
+}
+
+// removeStaleMarkers removes the markers of objects that have been pruned. An object that no backup needs keeps its marker, because a
+// later backup could reuse it.
+func (v *verifier) removeStaleMarkers(ctx context.Context) error {
+	for name, marker := range v.markers {
+		o, err := v.objects.stat(ctx, name)
+		if err != nil {
+			return v.unread(err)
+		}
+		if o == nil || marker.modified.Before(o.modified) {
+			_ = v.objects.remove(ctx, marker.name) // some buckets forbid deletion
+		}
+	}
+	return nil
+}
+
+// checkFile reads an attachment. Without the salt, it can verify only the checksum of an encrypted one.
+func (v *verifier) checkFile(ctx context.Context, o object, s salt) error {
+	if v.Encrypted && s == nil {
+		return v.checkEncryptedFile(ctx, o)
+	}
+	r, err := v.openFile(ctx, o, s)
+	if err != nil {
+		return err
+	}
+	defer r.Close()
+	_, err = io.Copy(io.Discard, r)
+	return err
+}
