@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"os"
 	"path/filepath"
 	"slices"
 	"time"
@@ -50,9 +51,10 @@ func (n *Node) abandon() error {
 
 func (w *waitingRoom) newParticipant(record func() (shard.Node, error)) *rebuild.Participant {
 	n, via, deps := w.n, w.n.how.Machine.Network, w.n.memberDeps()
+	options := n.cfg.RestoreOptions(os.Getenv, via)
+	options.Disk, options.DataDir, options.Logger, options.Free = n.dir.Disk(), n.dir.Path(), n.log, n.free
 	return &rebuild.Participant{
-		Options: rebuild.Options{Disk: n.dir.Disk(), DataDir: n.dir.Path(), Log: n.cfg.Storage.Log, FilesDir: n.cfg.Files.Dir, Logger: n.log, Free: n.free},
-		Dir:     n.dir, ReserveBytes: uint64(n.cfg.Storage.ReserveBytes), Replicas: n.cfg.Cluster.Replicas,
+		Options: options, Dir: n.dir, Replicas: n.cfg.Cluster.Replicas,
 		WhileWaiting: w.bootstrapper.WhileWaiting, Committed: w.bootstrapper.Restored, Canceled: w.bootstrapper.Restored,
 		Abandon: n.cfg.Cluster.Abandon, Record: record,
 		BelongsTo: func(ctx context.Context, addr, cluster string) (same, other bool) {

@@ -13,6 +13,15 @@ import (
 // ballastFile is a placeholder that reserves disk space. Deleting it lets an operator start a node whose disk is full.
 const ballastFile = "ballast"
 
+// BallastBytes returns the size of the ballast file, or 0 if there is none.
+func BallastBytes(dir *store.Dir) uint64 {
+	info, err := dir.Disk().Stat(dir.Join(ballastFile))
+	if err != nil {
+		return 0
+	}
+	return uint64(info.Size())
+}
+
 // KeepBallast creates or resizes the ballast file, or deletes the file if `size` is 0. It creates the file only if the
 // free space `spare` is at least twice the file's size, so that a restart does not use up the space that the operator
 // just freed.

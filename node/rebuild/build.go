@@ -3,6 +3,7 @@ package rebuild
 import (
 	"cmp"
 	"context"
+	"errors"
 	"log/slog"
 	"path/filepath"
 	"time"
@@ -10,6 +11,7 @@ import (
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/service/backup"
 	"github.com/chatnode/chatnode/service/files"
+	"github.com/chatnode/chatnode/service/files/offload"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
 )
@@ -31,6 +33,10 @@ type Options struct {
 
 	AcceptLoss bool               // go on if a damaged backup cannot supply everything
 	ShowLosses func([]Loss) error // is called before that decision; may be nil
+
+	OpenBucket   func() (*offload.Store, error) // nil without the setting files.s3
+	ReserveBytes uint64                         // the setting storage.reserve_bytes
+	Headroom     *Headroom                      // nil requires no free space for the time after the command
 
 	Serial bool // load one Raft group at a time
 }
@@ -67,7 +73,7 @@ type Report struct {
 	Losses []Loss `json:"losses,omitempty"` // the exceptions from Started
 
 	Repeated backup.Repeated `json:"-"` // the later deletions
-	Notes    []string        `json:"-"` // for the operator, such as deletions that could not be repeated
+	Notes    []string        `json:"-"` // for the operator, such as deletions that could not be repeated; also set after an error
 }
 
 // Build fills an empty data directory from src. Starting a node normally on that directory creates a new cluster, which
@@ -90,8 +96,15 @@ func build(ctx context.Context, src Source, later *backup.Deletions, o Options) 
 		}
 	}
 	c := &coordinator{log: o.Logger, acceptLoss: o.AcceptLoss, showLosses: o.ShowLosses}
-	prepare := func(m Machine) error {
+	var notes []string
+	prepare := func(m Machine) (err error) {
 		c.machines = []Machine{m}
+		if err := sortFiles(ctx, src, &plan.From, m.Bucket, o.LeaveInBucket); err != nil {
+			return err
+		}
+		if notes, err = plan.chooseBucket(c.machines, nil); err != nil {
+			return err
+		}
 		return plan.place(c.machines, 1)
 	}
 	err = inNewDir(ctx, src, later, o, prepare, func(b *builder) (*datadir.Plan, error) {
@@ -102,8 +115,12 @@ func build(ctx context.Context, src Source, later *backup.Deletions, o Options) 
 		}
 		return c.bootstrapPlan()
 	})
-	if err != nil {
-		return Report{}, err
+	if err != nil && c.plan != nil {
+		err = errors.Join(err, plan.discardBucket(context.WithoutCancel(ctx), &o))
 	}
+	if err != nil {
+		return Report{Notes: notes}, err
+	}
+	c.report.Notes = append(notes, c.report.Notes...)
 	return c.report, nil
 }

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"golang.org/x/sync/semaphore"
+
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/internal/humanize"
@@ -18,6 +20,7 @@ import (
 	"github.com/chatnode/chatnode/node/fdbudget"
 	"github.com/chatnode/chatnode/service/backup"
 	"github.com/chatnode/chatnode/service/files"
+	"github.com/chatnode/chatnode/service/files/offload"
 	"github.com/chatnode/chatnode/shard/store"
 )
 
@@ -41,6 +44,9 @@ type builder struct {
 	nodes []caller  // of the new cluster
 	self  int       // index into nodes
 
+	bucket    *offload.Store      // nil without files.s3
+	uploading *semaphore.Weighted // see [newUploadLimit]
+
 	reserve *store.Reserve
 	stores  datadir.Stores
 	files   *files.Dir
@@ -57,6 +63,9 @@ func (b *builder) open(ctx context.Context) (err error) {
 		return err
 	}
 	if err := disk.SyncDir(b.o.Disk, filepath.Dir(b.work)); err != nil {
+		return err
+	}
+	if err := b.discardOldIndex(); err != nil {
 		return err
 	}
 	if b.files, err = files.Open(b.o.filesRoot(), files.Options{Disk: b.o.Disk}); err != nil {
@@ -89,6 +98,8 @@ func (b *builder) call(ctx context.Context, r *Request, stream io.Writer) (reply
 		reply.Members, err = r.Members.in(b.stores.State)
 	case r.Snapshot != nil:
 		err = b.sendSnapshot(ctx, r.Snapshot, stream)
+	case r.Bucket != nil:
+		err = b.serveBucket(ctx, r.Bucket)
 	default:
 		err = errUnknownRequest
 	}

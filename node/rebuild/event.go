@@ -38,8 +38,12 @@ type Outcome struct {
 type Share struct {
 	Node      shard.NodeID `json:"node"`
 	Replicas  int          `json:"replicas"`
-	NeedBytes uint64       `json:"need_bytes"` // at most, while the command runs
+	NeedBytes uint64       `json:"need_bytes"` // the sum of Needs
 	FreeBytes uint64       `json:"free_bytes"` // when the command began
+	Needs     Need         `json:"needs,omitzero"`
+
+	// FilesFreeBytes is the part of FreeBytes that is in files.dir, if that has a file system of its own. It must cover Needs.Attachments.
+	FilesFreeBytes *uint64 `json:"files_free_bytes,omitempty"`
 }
 
 // outcome describes the plan, and what the phases have done so far.
@@ -51,8 +55,14 @@ func (c *coordinator) outcome() *Outcome {
 	}
 	for node := range c.machines {
 		m := &c.machines[node]
-		rows, files := c.plan.need(node, m.AtOnce)
-		share := Share{Node: m.ID, NeedBytes: rows + files + roomLeast + m.ReserveBytes, FreeBytes: m.FreeBytes + m.FilesFree}
+		need := c.plan.need(node, m)
+		share := Share{Node: m.ID, NeedBytes: need.total(), FreeBytes: m.FreeBytes + m.FilesFree}
+		if m.Headroom != nil || c.spec.NoHeadroom { // a node of release 0.8.0 does not report enough
+			share.Needs = need
+		}
+		if m.SeparateFiles {
+			share.FilesFreeBytes = &m.FilesFree
+		}
 		for _, replicas := range c.plan.Replicas {
 			if slices.ContainsFunc(replicas, func(r Replica) bool { return r.Node == node }) {
 				share.Replicas++

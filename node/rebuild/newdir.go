@@ -51,8 +51,10 @@ func inNewDir(
 func (b *builder) fillAlone(ctx context.Context, prepare func(Machine) error, fill func(*builder) (*datadir.Plan, error)) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	m, err := b.o.describe(shard.Node{ID: b.o.Node, Client: "unknown", Peer: "unknown", State: shard.Active}) // its start supplies the addresses
+	m, err := b.describe(shard.Node{ID: b.o.Node, Client: "unknown", Peer: "unknown", State: shard.Active}) // its start supplies the addresses
+	defer b.closeBucket()
 	if err == nil {
+		m.Bucket = b.openBucket(ctx, b.o.LeaveInBucket)
 		err = prepare(m)
 	}
 	if err == nil {

@@ -190,6 +190,7 @@ func (c *OldCluster) choose(ctx context.Context) error {
 			}
 			c.usable[g], f.From, f.FromBackup, f.Index, f.Last = nil, "", true, 0, b.Until
 			size = OldSize{Rows: b.Bytes / uint64(b.Groups), Files: b.FileBytes / uint64(b.Groups), Disk: b.sizes(b.Groups)[g-1]}
+			size.Attachments = b.fileSizes(b.Groups)[g-1]
 			o.Level = max(o.Level, b.Level)
 		case f.Lost():
 			o.Lost = append(o.Lost, f.Group)
@@ -197,6 +198,13 @@ func (c *OldCluster) choose(ctx context.Context) error {
 			size = c.usable[g][0].size
 		}
 		o.Bytes, o.FileBytes, o.DiskBytes = o.Bytes+size.Rows, o.FileBytes+size.Files, append(o.DiskBytes, size.Disk)
+		if hasNoCopy := !c.inPlace && c.backup == nil; hasNoCopy { // nothing can bring the bucket's attachments onto the node
+			size.Attachments.Large = 0
+		}
+		o.Files = append(o.Files, size.Attachments)
+	}
+	if !slices.ContainsFunc(o.Files, func(size FileSizes) bool { return size != FileSizes{} }) {
+		o.Files = nil
 	}
 	if len(o.Lost) == o.Groups {
 		return refusal(chat.Corrupt, "these directories contain no intact replica of any conversation: specify other directories, or restore a backup")

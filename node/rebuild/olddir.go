@@ -13,6 +13,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/verify"
 	"github.com/chatnode/chatnode/internal/humanize"
 	"github.com/chatnode/chatnode/node/datadir"
+	"github.com/chatnode/chatnode/service/files"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/raftgroup"
 	"github.com/chatnode/chatnode/shard/raftgroup/transport"
@@ -48,6 +49,8 @@ type OldSize struct {
 	Rows, Files uint64
 	Disk        uint64 // of its tables, and of those that its log will add
 	Unlinked    uint64 // the part of Disk that hard links cannot supply
+
+	Attachments FileSizes `json:",omitzero"` // with those in the S3 bucket, which count as large
 }
 
 // localDir implements [dirReader] for a directory on this machine.
@@ -116,6 +119,12 @@ func measure(ctx context.Context, r *datadir.Replica) (size OldSize, _ error) {
 		return rows.ScanFiles(v, g, rows.FileKey{}, func(f rows.File) bool {
 			if f.Where == rows.OnNodes {
 				size.Files += uint64(f.Size + f.Preview)
+			}
+			for _, c := range files.Wanted(&f) {
+				size.Attachments.Small += uint64(c.Size) + fileSlackBytes
+			}
+			if f.Where == rows.InBucket {
+				size.Attachments.Large += uint64(f.Size)
 			}
 			return true
 		})

@@ -25,11 +25,10 @@ import (
 // Participant lets a node that is waiting for a cluster take part in a restore or recovery. Every node has one, and the one
 // that receives the operator's command also coordinates. It keeps keys and credentials only in memory.
 type Participant struct {
-	Options      // without Node and Groups
-	Dir          *store.Dir
-	ReserveBytes uint64 // the setting storage.reserve_bytes
-	Replicas     int    // the setting cluster.replicas
-	Abandon      string // the setting cluster.abandon
+	Options  // without Node and Groups
+	Dir      *store.Dir
+	Replicas int    // the setting cluster.replicas
+	Abandon  string // the setting cluster.abandon
 
 	// Record returns the node's record for the placement map.
 	Record func() (shard.Node, error)
@@ -200,6 +199,9 @@ func (p *Participant) open(ctx context.Context, id string, r *OpenRequest) (_ *O
 	}
 	s.o.fill()
 	s.o.Node = s.own.ID
+	if r.Spec.NoHeadroom {
+		s.o.Headroom = nil
+	}
 	s.ctx, s.cancel = context.WithCancel(context.WithoutCancel(ctx))
 	s.remotes, s.nodes = p.connect(id, r.Spec.Peers)
 	p.session = s
@@ -221,15 +223,19 @@ func (p *Participant) open(ctx context.Context, id string, r *OpenRequest) (_ *O
 			return nil, err
 		}
 	}
+	bucket, err := s.examineBucket(ctx, r, reply.From, resumes)
+	if err != nil {
+		return nil, err
+	}
 	if r.Spec.Recover {
 		if reply.OldDir, err = s.openOldDir(); err != nil {
 			return nil, err
 		}
 	}
-	if reply.Machine, err = s.o.describe(s.own); err != nil {
+	if reply.Machine, err = s.describe(s.own); err != nil {
 		return nil, err
 	}
-	reply.Machine.ReserveBytes, reply.Machine.Level = p.ReserveBytes, uint32(fsm.LevelMax)
+	reply.Machine.Bucket, reply.Machine.Level = bucket, uint32(fsm.LevelMax)
 	discardsSaved := saved != nil && r.Spec.StartOver
 	if discardsSaved && !saved.isRecovery() { // a recovery has mostly hard links
 		if err := s.countReusable(&reply.Machine); err != nil {

@@ -24,6 +24,9 @@ var phases = []phase{
 	// Every node saves the plan, starting with the first node. It discards what was written for another plan, and opens its stores.
 	{name: "begin", when: onWaitingNodes, leaves: savedPlan, run: (*coordinator).begin},
 
+	// If the restore fills the bucket for attachments, the first node records there whether a cancellation may empty it again.
+	{name: "begin-bucket", when: fillsBucket, leaves: savedPlan, run: (*coordinator).beginBucket},
+
 	// Each first replica installs the snapshot of the old group of the same number, replays its log, and reports which slots it has.
 	{name: "load", title: "loading Raft groups", when: keepsGroups, leaves: journaledSteps, run: (*coordinator).load},
 
@@ -51,11 +54,14 @@ var phases = []phase{
 	{name: "update-accounts", title: updatingAccounts, when: repeatsDeletions, leaves: journaledSteps, run: (*coordinator).applyRouted},
 	{name: "reconcile-again", title: repairingReferences, when: repeatsDeletions, leaves: journaledSteps, run: (*coordinator).reconcile},
 
-	// Each first replica fetches the attachments that its rows refer to and its node lacks. A missing one is reported, but is no error.
+	// Each first replica fetches the attachments that its rows refer to and its node or the bucket lacks. A missing one is reported, but is no error.
 	{name: "attachments", title: "restoring attachments", when: always, leaves: journaledSteps, run: (*coordinator).restoreAttachments},
 
 	// Each first replica gets a Raft log and its voters. Every other replica then copies it, or repeats its steps on its node's old replica.
 	{name: "replicate", title: "building replicas", when: always, leaves: journaledSteps, run: (*coordinator).replicate},
+
+	// The first node checks that no cluster has claimed the bucket meanwhile, and that the attachments of an earlier run are still in it.
+	{name: "check-bucket", when: fillsBucket, leaves: journaledSteps, run: (*coordinator).checkBucket},
 
 	// The first node writes the bootstrap plan. It then creates the cluster, and the other nodes join.
 	{name: "commit", when: onWaitingNodes, leaves: newCluster, run: (*coordinator).commit},
@@ -105,6 +111,7 @@ func keepsGroups(c *coordinator) bool      { return !c.plan.regroups() }
 func changesGroups(c *coordinator) bool    { return c.plan.regroups() }
 func knowsOfLosses(c *coordinator) bool    { return onWaitingNodes(c) && len(c.opened[0].Losses) > 0 }
 func hasLosses(c *coordinator) bool        { return len(c.report.Losses) > 0 }
+func fillsBucket(c *coordinator) bool      { return c.plan.fillsBucket() }
 func hasLostSlots(c *coordinator) bool     { return c.lostSlots.Len() > 0 }
 func repeatsDeletions(c *coordinator) bool { return c.plan.Later != nil }
 

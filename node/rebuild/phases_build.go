@@ -210,8 +210,8 @@ func (c *coordinator) repetition(i int, seen map[shard.GroupID]shard.SlotSet) *b
 
 // restoreAttachments restores the attachments of each group's first replica.
 func (c *coordinator) restoreAttachments(ctx context.Context) error {
-	results, err := c.eachGroup(ctx, func(int) (step, uint64) {
-		return filesStep{FileOptions{LeaveInBucket: c.plan.LeaveInBucket}}, c.plan.fileShare()
+	results, err := c.eachGroup(ctx, func(i int) (step, uint64) {
+		return filesStep{c.plan.fileOptions(i)}, c.plan.fileShare()
 	})
 	if err != nil {
 		return err
@@ -260,7 +260,7 @@ func (c *coordinator) buildReplica(ctx context.Context, i int, r Replica, want *
 // stepsFromOldReplica returns the first replica's steps for a node that has an old replica of its own. It returns nil if their outcome could
 // differ between nodes. The attachments are left out, because the running cluster fetches those that the node lacks.
 func (c *coordinator) stepsFromOldReplica(i int, r Replica) []step {
-	if r.Old == nil || !c.plan.LeaveInBucket { // copying attachments from the bucket changes rows
+	if r.Old == nil || c.plan.fileOptions(i).changesRows() {
 		return nil
 	}
 	if _, loaded := c.history[i][0].(loadStep); !loaded {

@@ -123,6 +123,9 @@ func (c *coordinator) resume(plan *Plan) error {
 	for node := range plan.Nodes {
 		plan.Nodes[node] = c.machines[node].Node // its addresses may have changed
 	}
+	if err := plan.checkSameBucket(c.machines); err != nil {
+		return err
+	}
 	c.plan = plan
 	if plan.StartOver { // the interrupted command may not have replaced the older plan on all nodes
 		return nil
@@ -199,6 +202,13 @@ func (c *coordinator) newPlan() (*Plan, error) {
 	}
 	if c.spec.Recover {
 		plan.keepOldReplicas(c.old, c.self.Replicas)
+	}
+	notes, err := plan.chooseBucket(c.machines, first.Plan)
+	if err != nil {
+		return nil, err
+	}
+	if err := c.events.sendNotes(notes); err != nil {
+		return nil, err
 	}
 	if err := plan.place(c.machines, c.self.Replicas); err != nil {
 		return nil, err

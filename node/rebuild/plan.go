@@ -31,12 +31,16 @@ type Plan struct {
 	Points      string // see [OpenReply.Points]
 	Extent      *backup.Extent
 	Findings    []Finding // nil unless this is a recovery
+
+	Bucket *BucketPlan `json:",omitempty"` // nil unless all nodes can use the same bucket for attachments
 }
 
 // Replica places a Raft group on a node.
 type Replica struct {
 	Node int         // index into [Plan.Nodes]
 	Old  *OldReplica // nil unless the node has a replica of the old cluster to start from
+
+	HasFileBytes uint64 `json:",omitempty"` // the attachments of that replica
 }
 
 // setGroups sets the number of Raft groups; 0 keeps the old cluster's.
@@ -61,6 +65,9 @@ func (p *Plan) isRecovery() bool { return p.Findings != nil }
 // regroups reports whether the number of Raft groups changes.
 func (p *Plan) regroups() bool { return len(p.Replicas) != p.From.Groups }
 
+// keepsReplica reports whether the Raft group at an index is recovered in place.
+func (p *Plan) keepsReplica(i int) bool { return len(p.Replicas[i]) > 0 && p.Replicas[i][0].Old != nil }
+
 // fileShare is the expected size of one Raft group's attachments.
 func (p *Plan) fileShare() uint64 {
 	return p.From.FileBytes / uint64(len(p.Replicas))
@@ -77,7 +84,8 @@ func (p *Plan) keepOldReplicas(old *OldCluster, replicas int) {
 				shared = best.Index
 			}
 			p.Replicas[i] = append(p.Replicas[i], Replica{
-				Node: r.dir.index, Old: &OldReplica{Chosen: best.dir.index, Shared: shared, Last: best.Index, Unlinked: r.size.Unlinked},
+				Node: r.dir.index, HasFileBytes: r.size.Attachments.Small,
+				Old: &OldReplica{Chosen: best.dir.index, Shared: shared, Last: best.Index, Unlinked: r.size.Unlinked},
 			})
 		}
 	}
@@ -95,9 +103,14 @@ func (p *Plan) place(machines []Machine, replicas int) error {
 	}
 	view.Map.Nodes = p.sortedNodes()
 	var sizes []int64
+	files := p.nodeFileBytes()
 	for i, size := range p.From.sizes(len(p.Replicas)) {
 		view.Map.Groups[i+1] = shard.Group{ID: groupAt(i), Replicas: p.voters(i)}
-		sizes = append(sizes, int64(withMargin(size)+p.fileShare()))
+		bytes := withMargin(size) + files[i]
+		if h := machines[0].Headroom; h != nil && h.SearchIndex {
+			bytes += size * indexPercent / 100
+		}
+		sizes = append(sizes, int64(bytes))
 	}
 	for i, nodes := range placement.Restored(view, placement.Rules{Replicas: replicas, MetaVoters: 1}, sizes) {
 		for _, id := range nodes[len(p.Replicas[i]):] {

@@ -32,6 +32,7 @@ type Request struct {
 	Read     *ReadRequest     `json:",omitempty"`
 	Members  *MembersRequest  `json:",omitempty"`
 	Snapshot *SnapshotRequest `json:"Send,omitempty"`
+	Bucket   *BucketRequest   `json:",omitempty"`
 
 	// These concern the data of the old cluster.
 	Examine *shard.GroupID `json:",omitempty"`

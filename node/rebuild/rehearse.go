@@ -17,6 +17,7 @@ func Rehearse(ctx context.Context, src Source, o Options) (all datadir.Report, f
 		return all, files, err
 	}
 	o.fill()
+	o.OpenBucket = nil // a rehearsal must not write to any bucket
 	surveys, rehearsed, level := make([]Survey, plan.From.Groups), make([]rehearsal, plan.From.Groups), plan.From.Level
 	for i := range surveys {
 		if g := groupAt(i); plan.From.has(g) {

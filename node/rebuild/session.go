@@ -118,6 +118,7 @@ func (s *session) end() (err error) {
 	for _, r := range s.remotes {
 		r.close()
 	}
+	s.closeBucket()
 	if s.repo != nil {
 		s.repo.Close()
 	}

@@ -43,6 +43,29 @@ type Origin struct {
 	Slots       []shard.GroupID // the Raft group of each slot; nil means [shard.Spread]
 	Balance     shard.Balance
 	MovesPaused bool
+
+	Files []FileSizes `json:",omitempty"` // of each group, or one total for all groups; nil means that FileBytes are all small
+}
+
+// FileSizes are the sizes of attachments.
+type FileSizes struct {
+	Small uint64 // these stay on the nodes in any case
+	Large uint64 // these need no disk space if a bucket has or takes them
+}
+
+// fileSizes returns the attachments of each Raft group in a cluster with the given number of groups.
+func (o *Origin) fileSizes(groups int) []FileSizes {
+	if len(o.Files) == groups {
+		return o.Files
+	}
+	var total FileSizes
+	if o.Files == nil {
+		total.Small = o.FileBytes
+	}
+	for _, size := range o.Files {
+		total.Small, total.Large = total.Small+size.Small, total.Large+size.Large
+	}
+	return slices.Repeat([]FileSizes{{total.Small / uint64(groups), total.Large / uint64(groups)}}, groups)
 }
 
 func (o *Origin) follow(m *shard.Map) {

@@ -1,22 +1,19 @@
 package rebuild
 
 import (
+	"errors"
 	"fmt"
-	"slices"
+	"io/fs"
+	"path/filepath"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/disk"
-	"github.com/chatnode/chatnode/internal/humanize"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// This file measures the free disk space of each node, and compares it with what a plan needs there.
-
-// roomLeast is the disk space that a new data directory needs in addition to the space for its rows. It covers the Raft
-// log segments and the free space that a node requires to start.
-const roomLeast = 64 << 20
+// This file measures the disks of each node. need.go compares them with what a plan needs there.
 
 // Machine describes a node that takes part.
 type Machine struct {
@@ -27,23 +24,48 @@ type Machine struct {
 	FilesFree     uint64 // free space for attachments, if they have a file system of their own
 	SeparateFiles bool
 	AtOnce        int // the number of Raft groups that it builds concurrently
+
+	Headroom      *Headroom   `json:",omitempty"` // nil with --no-headroom, and from release 0.8.0
+	OldIndexBytes uint64      `json:",omitempty"` // of the search index in its abandoned data
+	Bucket        *BucketInfo `json:",omitempty"` // nil without files.s3
 }
 
-func (o *Options) describe(n shard.Node) (m Machine, err error) {
-	m = Machine{Node: n, DataDir: o.DataDir, AtOnce: groupsAtOnce()}
+// Headroom has the settings that determine what a node writes by itself once the new cluster serves.
+type Headroom struct {
+	SearchIndex  bool
+	BallastBytes uint64 // in a [Machine], without the ballast file that exists
+	Replicas     int
+}
+
+func (b *builder) describe(n shard.Node) (Machine, error) {
+	o := &b.o
+	m := Machine{Node: n, DataDir: o.DataDir, AtOnce: groupsAtOnce(), ReserveBytes: o.ReserveBytes}
 	if o.Serial {
 		m.AtOnce = 1
 	}
-	if m.FreeBytes, err = o.Free(o.DataDir); err == nil && o.FilesDir != "" {
-		m.SeparateFiles, err = o.filesApart()
-	}
-	if err == nil && m.SeparateFiles {
-		m.FilesFree, err = o.Free(o.FilesDir)
-	}
-	if err != nil {
+	if err := b.measure(&m); err != nil {
 		return m, fmt.Errorf("check free disk space: %w", err)
 	}
 	return m, nil
+}
+
+func (b *builder) measure(m *Machine) (err error) {
+	o := &b.o
+	if o.Headroom != nil {
+		m.Headroom = new(*o.Headroom)
+		m.Headroom.BallastBytes -= min(m.Headroom.BallastBytes, datadir.BallastBytes(b.dir))
+	}
+	if m.OldIndexBytes, err = disk.TreeBytes(o.Disk, b.oldIndexDir()); err != nil {
+		return err
+	}
+	if m.FreeBytes, err = o.Free(o.DataDir); err != nil || o.FilesDir == "" {
+		return err
+	}
+	if m.SeparateFiles, err = o.filesApart(); err != nil || !m.SeparateFiles {
+		return err
+	}
+	m.FilesFree, err = o.Free(o.FilesDir)
+	return err
 }
 
 func (o *Options) filesApart() (bool, error) {
@@ -82,63 +104,27 @@ func (s *session) countReusable(m *Machine) error {
 	return nil
 }
 
-// withMargin allows for the tables that are rewritten while a Raft group is built.
-func withMargin(bytes uint64) uint64 { return bytes + bytes/10 }
-
-// need returns the space that a node needs for rows and for attachments.
-func (p *Plan) need(node, atOnce int) (rows, files uint64) {
-	var built []uint64
-	for i, size := range p.From.sizes(len(p.Replicas)) {
-		for at, r := range p.Replicas[i] {
-			switch {
-			case r.Node != node:
-				continue
-			case r.Old != nil:
-				rows += r.Old.Unlinked + size/10
-			default:
-				rows, files = rows+withMargin(size), files+p.fileShare()
-			}
-			if at == 0 {
-				built = append(built, size)
-			}
-		}
-	}
-	if len(built) == 0 {
-		return rows, files
-	}
-	slices.Sort(built)
-	var temporary uint64
-	if p.regroups() {
-		temporary = slices.Max(p.From.sizes(p.From.Groups))
-	} else if p.From.Groups > 1 { // a group is assembled from a temporary copy if one of its slots was moving
-		temporary = built[len(built)-1]
-	}
-	if p.Later != nil {
-		temporary += max(temporary, built[len(built)-1]) * uint64(min(atOnce, len(built)))
-	}
-	return rows + temporary, files
+func (b *builder) oldIndexDir() string {
+	return filepath.Join(b.dir.Join(datadir.AbandonedDir), datadir.SearchDir)
 }
 
-func (p *Plan) checkRoom(node int, m *Machine) error {
-	rows, files := p.need(node, m.AtOnce)
-	need, free, where := rows+roomLeast+m.ReserveBytes, m.FreeBytes, m.DataDir
-	if p.LeaveInBucket && !p.isRecovery() { // it is unknown how many attachments are in the bucket
-		files = 0
+// discardOldIndex deletes the search index of the abandoned data, which the old cluster rebuilds if it returns. It moves the index away first,
+// so that a crash cannot leave a part of it.
+func (b *builder) discardOldIndex() error {
+	on, discarded := b.o.Disk, filepath.Join(b.work, "old-index")
+	if err := on.RemoveAll(discarded); err != nil {
+		return err
 	}
-	if !m.SeparateFiles {
-		need += files
-	} else if free >= need {
-		need, free, where = files, m.FilesFree, "files.dir"
-	}
-	switch {
-	case free >= need:
+	if _, err := on.Stat(b.oldIndexDir()); errors.Is(err, fs.ErrNotExist) {
 		return nil
-	case len(p.Nodes) == 1:
-		return chat.Plain(op, chat.DiskFull, fmt.Sprintf("only %d bytes are free in %s, but %d are needed: free some space or use a directory on a larger disk",
-			free, where, need), nil)
 	}
-	return chat.Plain(op, chat.DiskFull, fmt.Sprintf("node %s has only %s free in %s, but needs %s: free some space, use larger disks or add nodes",
-		m.ID, humanize.Bytes(int64(free)), where, humanize.Bytes(int64(need))), nil)
+	if err := on.Rename(b.oldIndexDir(), discarded); err != nil {
+		return err
+	}
+	if err := disk.SyncDir(on, filepath.Dir(b.oldIndexDir())); err != nil {
+		return err
+	}
+	return on.RemoveAll(discarded)
 }
 
 func explainSpace(err error, path string) error {

@@ -33,6 +33,7 @@ type Spec struct {
 	Peers      []string          `json:"peers,omitempty"` // of the nodes that take part
 	StartOver  bool              `json:"start_over,omitempty"`
 	DryRun     bool              `json:"dry_run,omitempty"`
+	NoHeadroom bool              `json:"no_headroom,omitempty"` // see [Options.Headroom]
 	Identities backup.Identities `json:"identities,omitempty"`
 	Env        map[string]string `json:"env,omitempty"` // S3 credentials; without any, each node uses its own environment
 }

@@ -9,7 +9,8 @@ import (
 	"github.com/chatnode/chatnode/internal/units"
 )
 
-const defaultFromBytes = 8 << 20
+// DefaultFromBytes is the default of [Setting.FromBytes].
+const DefaultFromBytes = 8 << 20
 
 // Config holds the settings that decide where attachments are stored, and for how long.
 type Config struct {
@@ -38,7 +39,7 @@ type Setting struct {
 // ParseSetting parses s3://BUCKET/PREFIX?endpoint=URL&region=NAME&credentials=FILE&from=SIZE.
 func ParseSetting(text string) (Setting, error) {
 	at, options, err := s3.ParseAddress(text)
-	s := Setting{Address: at, FromBytes: defaultFromBytes}
+	s := Setting{Address: at, FromBytes: DefaultFromBytes}
 	for name := range options {
 		if name != "from" {
 			return s, fmt.Errorf("unknown option %q: the valid options are endpoint, region, addressing, credentials and from", name)

@@ -3,6 +3,7 @@
 // uploaded or deleted.
 //
 //	PREFIX/chatnode-cluster   the ID of the cluster that may write and delete under PREFIX
+//	PREFIX/chatnode-restore   until there is such a cluster: the restore that has written all files under PREFIX
 //	PREFIX/SLOT/PLACE-FILE    the content of a file
 //
 // Invariants:
@@ -10,11 +11,11 @@
 //	S1  Only the cluster recorded in chatnode-cluster modifies the prefix. A cluster that was restored from that cluster's backup only reads
 //	    from the prefix until an operator deletes that object.
 //	S2  Objects with other names are never touched.
+//	S3  A restore adds files only to a prefix without an owner. It replaces none, and deletes only those that it has written.
 package offload
 
 import (
 	"context"
-	"crypto/sha256"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -29,8 +30,10 @@ import (
 	"github.com/chatnode/chatnode/internal/s3"
 )
 
+// OwnerKey is the name of the object that has the ID of the prefix's owner.
+const OwnerKey = "chatnode-cluster"
+
 const (
-	ownerKey      = "chatnode-cluster"
 	ownerBytesMax = 256
 
 	probeInterval      = 30 * time.Second
@@ -70,19 +73,23 @@ func (s *Store) Takes(size int64) bool { return size >= s.fromBytes }
 // Claim fails unless the cluster owns the configured key prefix in the S3 bucket, and may therefore write and delete objects under it. If
 // the prefix has no owner, the cluster becomes its owner.
 func (s *Store) Claim(ctx context.Context, cluster string) error {
-	owner, err := s.readOwner(ctx)
+	owner, err := s.readMarker(ctx, OwnerKey)
 	switch {
 	case chat.CodeOf(err) == chat.NotFound:
-		return s.objects.Put(ctx, ownerKey, strings.NewReader(cluster), int64(len(cluster)), sha256.Sum256([]byte(cluster)))
+		if err := s.writeMarker(ctx, OwnerKey, cluster); err != nil {
+			return err
+		}
+		_ = s.objects.Delete(ctx, restoreKey) // it has no effect under a prefix that has an owner
+		return nil
 	case err == nil && owner != cluster:
 		return chat.Plain("bucket", chat.WrongClust, fmt.Sprintf("%s belongs to cluster %q, so this cluster will not write to it: "+
-			"use another prefix, or delete the object %s if that cluster no longer exists", s.objects, owner, ownerKey), nil)
+			"use another prefix, or delete the object %s if that cluster no longer exists", s.objects, owner, OwnerKey), nil)
 	}
 	return err
 }
 
-func (s *Store) readOwner(ctx context.Context) (cluster string, err error) {
-	r, err := s.objects.Get(ctx, ownerKey, 0, -1)
+func (s *Store) readMarker(ctx context.Context, key string) (cluster string, err error) {
+	r, err := s.objects.Get(ctx, key, 0, -1)
 	if err != nil {
 		return "", err
 	}
@@ -93,7 +100,7 @@ func (s *Store) readOwner(ctx context.Context) (cluster string, err error) {
 
 // probe returns an error unless the bucket can be read.
 func (s *Store) probe(ctx context.Context) error {
-	if _, err := s.readOwner(ctx); chat.CodeOf(err) != chat.NotFound {
+	if _, err := s.readMarker(ctx, OwnerKey); chat.CodeOf(err) != chat.NotFound {
 		return err
 	}
 	return nil

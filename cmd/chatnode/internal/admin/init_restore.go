@@ -46,6 +46,7 @@ func (f *initSource) declare(fs *pflag.FlagSet) {
 	fs.BoolVar(&f.force, "force", false, "cancel although the only node that knows whether the new cluster exists is permanently lost")
 	f.restoreFlags.declare(fs)
 	f.recoverFlags.declare(fs)
+	headroomFlag(fs)
 }
 
 // specOf returns nil if the cluster is to be empty.
@@ -57,7 +58,7 @@ func (a *app) specOf(cmd *cobra.Command, f *initSource) (spec *rebuild.Spec, err
 	}{
 		{restores, "--restore", "at undo-deletions leave-in-bucket groups"},
 		{f.recover, "--recover", "rolled-back prefer backup no-probe"},
-		{restores || f.recover, "--restore or --recover", "accept-loss identity start-over dry-run"},
+		{restores || f.recover, "--restore or --recover", "accept-loss identity start-over no-headroom dry-run"},
 		{restores || f.recover || f.cancel, "--restore, --recover or --cancel", "peer json"},
 		{f.cancel, "--cancel", "force"},
 	} {
@@ -83,6 +84,7 @@ func (a *app) specOf(cmd *cobra.Command, f *initSource) (spec *rebuild.Spec, err
 		Dest: f.dest + f.backup, UndoDeletions: f.undoDeletions, LeaveInBucket: f.leaveInBucket, Groups: f.groups, Recover: f.recover, RolledBack: f.rolledBack,
 		Prefer: f.preferred(), Consent: f.Consent, Peers: f.peers, StartOver: f.startOver, DryRun: f.dryRun, Env: map[string]string{},
 	}
+	spec.NoHeadroom = noHeadroom(cmd)
 	if spec.At, err = f.moment(); err != nil {
 		return nil, err
 	}
@@ -333,6 +335,14 @@ func (a *app) writeShares(spec *rebuild.Spec, out *rebuild.Outcome) error {
 	}
 	if err := cli.Table(a.Stdout, rows...); err != nil {
 		return err
+	}
+	for _, n := range out.Nodes {
+		if needs := n.Needs.String(); needs != "" {
+			fmt.Fprintf(a.Stdout, "%s needs: %s\n", n.Node, needs)
+		}
+		if n.FilesFreeBytes != nil {
+			fmt.Fprintf(a.Stdout, "  the attachments go to files.dir, which has %s of the free space\n", humanize.Bytes(int64(*n.FilesFreeBytes)))
+		}
 	}
 	return a.Printf("nothing was written\n")
 }

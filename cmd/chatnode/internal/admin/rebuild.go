@@ -21,15 +21,25 @@ import (
 // these flags.
 func rebuildFlags(fs *pflag.FlagSet) {
 	config.Declare(fs, node.Default(), func(key string) bool {
-		return slices.Contains([]string{"data_dir", "node_id", "storage.log", "files.dir", "cluster.groups", "auth.secret_file"}, key)
+		return slices.Contains(startSettings, key) || slices.Contains([]string{"data_dir", "node_id", "cluster.groups", "auth.secret_file"}, key)
 	})
 	fs.Lookup("data-dir").Usage = "data directory of the new node; must be empty or not exist"
 	fs.Lookup("node-id").Usage = "ID of the new node; cannot be changed later"
 	fs.Lookup("auth-secret-file").Usage = "file that contains the auth secret; used only to complete the printed chatnode start command"
 	groups := fs.Lookup("groups")
 	groups.Usage, groups.DefValue = "number of Raft groups (shards) in the new cluster (default: same as the old cluster)", "0"
+	headroomFlag(fs)
 	fs.String("config", "", "configuration file, in the same format as for chatnode start")
 }
+
+// startSettings affect a restore or recovery, and must then be given to chatnode start too.
+var startSettings = []string{"storage.log", "files.dir", "files.s3", "storage.reserve_bytes", "search.index"}
+
+func headroomFlag(fs *pflag.FlagSet) {
+	fs.Bool("no-headroom", false, "require only the disk space to finish, and none for the search index, compactions and replicas that the new cluster adds")
+}
+
+func noHeadroom(cmd *cobra.Command) bool { return cli.FlagText(cmd, "no-headroom") == "true" }
 
 // rebuildOptions loads the new node's settings as chatnode start does. Only the --groups flag changes the number of
 // Raft groups, because cluster.groups in a configuration file may be intended only for new clusters.
@@ -38,8 +48,10 @@ func (a *app) rebuildOptions(cmd *cobra.Command) (rebuild.Options, error) {
 	if err == nil {
 		err = cfg.Validate()
 	}
-	o := rebuild.Options{
-		DataDir: cfg.DataDir, Node: shard.NodeID(cfg.NodeID), Log: cfg.Storage.Log, FilesDir: cfg.Files.Dir, Logger: slog.New(slog.DiscardHandler),
+	o := cfg.RestoreOptions(a.Env, nil)
+	o.Node, o.Logger = shard.NodeID(cfg.NodeID), slog.New(slog.DiscardHandler)
+	if noHeadroom(cmd) {
+		o.Headroom, o.ReserveBytes = nil, 0 // the reserve too matters only to a running node
 	}
 	if cmd.Flags().Changed("groups") {
 		o.Groups = cfg.Cluster.Groups
@@ -59,6 +71,9 @@ func (a *app) writeRebuilt(cmd *cobra.Command, r *rebuild.Report) error {
 
 func (a *app) writeNextSteps(r *rebuild.Report, start string) error {
 	fmt.Fprint(a.Stdout, filesLine(r.Files))
+	if r.FilesToBucket > 0 {
+		fmt.Fprintf(a.Stdout, "  %d of them are in the S3 bucket: every node and front-end needs this files.s3\n", r.FilesToBucket)
+	}
 	for _, f := range r.LostFiles {
 		fmt.Fprintf(a.Stdout, "  missing: a file attached to message %d in %s\n", f.Seq, cli.OneLine(string(f.Conv)))
 	}
@@ -73,10 +88,13 @@ email, push notifications and outgoing webhooks are paused; unless this is a res
 func (a *app) startCommand(cmd *cobra.Command, dataDir string) (string, error) {
 	cfg, _, err := a.LoadConfig(cmd)
 	words := []string{"chatnode start --data-dir", cli.ShellQuote(dataDir)}
-	for _, name := range []string{"config", "storage-log", "files-dir"} {
+	for _, name := range []string{"config", "storage-log", "files-dir", "files-s3", "storage-reserve-bytes"} {
 		if cmd.Flags().Changed(name) {
 			words = append(words, "--"+name, cli.ShellQuote(cli.FlagText(cmd, name)))
 		}
+	}
+	if cmd.Flags().Changed("search-index") {
+		words = append(words, "--search-index="+cli.FlagText(cmd, "search-index"))
 	}
 	start := strings.Join(words, " ")
 	switch {

@@ -74,8 +74,9 @@ different histories. The command then refuses until you choose with --prefer.
 Afterwards, run "chatnode start" on DATA to start the new cluster, and join the
 other nodes with empty data directories.
 
-The settings data_dir, node_id, storage.log and files.dir are read from flags,
-the environment and the configuration file, as for "chatnode start".`,
+The new node's settings are read from flags, the environment and the
+configuration file, as for "chatnode start". With files.s3 and its credentials,
+large uploaded files go straight into the bucket, unless a cluster owns it.`,
 		Example: "  chatnode recover /mnt/n1 /mnt/n2 --data-dir /var/lib/chatnode --node-id n1",
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -129,6 +130,7 @@ func (a *app) recover(cmd *cobra.Command, r *recovery, o rebuild.Options) (err e
 		if report, err = rebuild.Build(ctx, old, o); err == nil {
 			report.Backup, out.Report = "", &report
 		}
+		a.noteAll(report.Notes)
 	}
 	switch {
 	case r.asJSON:

@@ -44,8 +44,9 @@ backups where it can. If something is still lost, it names the conversations
 and users, and continues only with --accept-loss. Uploaded files that were never
 backed up are only counted.
 
-The settings data_dir, node_id, storage.log and files.dir are read from flags,
-the environment and the configuration file, as for "chatnode start".`,
+The new node's settings are read from flags, the environment and the
+configuration file, as for "chatnode start". With files.s3 and its credentials,
+large uploaded files go straight into the bucket, unless a cluster owns it.`,
 		Example: `  chatnode restore /var/backups/chatnode --data-dir /var/lib/chatnode --node-id n1
   chatnode restore /var/backups/chatnode --at 2026-12-20T08:30:00Z --dry-run`,
 		Args: cobra.ExactArgs(1),
@@ -125,13 +126,13 @@ func (a *app) restore(cmd *cobra.Command, dest string, f *restoreFlags, acceptLo
 		return a.writeLosses(losses, f.asJSON)
 	}
 	r, err := rebuild.Restore(cmd.Context(), point, later, o)
+	a.noteAll(r.Notes)
 	if err != nil {
 		if f.asJSON && shown.Losses != nil {
 			_ = cli.WriteJSON(a.Stdout, shown) // the first error matters more
 		}
 		return err
 	}
-	a.noteAll(r.Notes)
 	out := restored{Report: r, Increments: point.Increments}
 	if later != nil {
 		out.DeletedAgain = &r.Repeated
