@@ -135,6 +135,9 @@ func (b *Bucket) AbortUploads(ctx context.Context, abandoned func(key string) bo
 	var page minio.ListMultipartUploadsResult
 	err := b.do(ctx, "list", func(c *call) (err error) {
 		page, err = b.client.ListMultipartUploads(c.ctx, b.at.Bucket, b.at.Prefix, "", "", "", 0)
+		if minio.ToErrorResponse(err).Code == minio.NoSuchUpload { // some servers say so instead of returning an empty list
+			return nil
+		}
 		return err
 	})
 	for _, upload := range page.Uploads {

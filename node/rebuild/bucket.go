@@ -56,12 +56,15 @@ const (
 func retryS3(ctx context.Context, tries int, do func() error) error {
 	for try := 1; ; try++ {
 		err := do()
-		if errors.Is(err, s3.ErrRejected) { // its code would make chatnode init repeat the whole request
-			return chat.Plain(op, chat.Invalid, humanize.Reason(err)+": correct files.s3, its credentials or the bucket, and repeat the command", nil)
-		}
-		temporary := chat.CodeOf(err) == chat.Unavailable
-		if !temporary || try == tries || !mono.Sleep(ctx, bucketRetries.Delay(try)) {
+		switch {
+		case chat.CodeOf(err) != chat.Unavailable:
 			return err
+		case errors.Is(err, s3.ErrRejected): // with the code `unavailable`, chatnode init would repeat the whole request
+			return chat.Plain(op, chat.Invalid, humanize.Reason(err)+": check the bucket and the credentials, and repeat the command", nil)
+		case try == tries:
+			return chat.Plain(op, chat.Unavailable, humanize.Reason(err), nil) // its cause may be io.EOF, which [isLost] would misread
+		case !mono.Sleep(ctx, bucketRetries.Delay(try)):
+			return context.Cause(ctx)
 		}
 	}
 }

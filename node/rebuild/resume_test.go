@@ -23,6 +23,8 @@ type waiting struct {
 	t        *testing.T
 	dirs     map[string]string // by peer address
 	capacity uint64            // of each disk
+
+	configure func(addr string, o *Options) // may be nil
 }
 
 // run starts the nodes, and carries out a spec. It then removes the bootstrap plan, as if the command had been interrupted at the last moment.
@@ -52,6 +54,9 @@ func (w *waiting) run(spec Spec) (last Event, bootstrap datadir.Plan) {
 				serving.Go(func() { defer far.Close(); nodes[to].Serve(t.Context(), far) })
 				return near, nil
 			},
+		}
+		if w.configure != nil {
+			w.configure(addr, &nodes[addr].Options)
 		}
 	}
 	nodes[spec.Peers[0]].Run(t.Context(), &spec, func(e *Event) error {
