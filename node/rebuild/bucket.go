@@ -50,6 +50,8 @@ var bucketRetries = backoff.Policy{Min: 250 * time.Millisecond, Max: 10 * time.S
 const (
 	bucketTries      = 22
 	bucketCheckTries = 3 // the operator is waiting for the result of the check
+
+	discardTimeout = 2 * time.Minute // after a cancellation, the old cluster is waiting to return
 )
 
 // retryS3 repeats an operation after temporary failures of S3.
@@ -293,11 +295,14 @@ func (b *builder) serveBucket(ctx context.Context, r *BucketRequest) error {
 	})
 }
 
-// discardBucket deletes the attachments that an unfinished restore has written to the bucket; see [offload.Store.DiscardRestore].
+// discardBucket deletes the attachments that an unfinished restore has written to the bucket; see [offload.Store.DiscardRestore]. The plan
+// may be nil.
 func (p *Plan) discardBucket(ctx context.Context, o *Options) error {
-	if !p.fillsBucket() {
+	if p == nil || !p.fillsBucket() {
 		return nil
 	}
+	ctx, cancel := context.WithTimeout(ctx, discardTimeout)
+	defer cancel()
 	err := retryS3(ctx, bucketCheckTries, func() error {
 		if o.OpenBucket == nil {
 			return errBucketChanged

@@ -62,6 +62,10 @@ func (c *coordinator) cancelAll(ctx context.Context) (*Cancellation, error) {
 	if err != nil {
 		return nil, err
 	}
+	plan, err := readPlan(c.self.Dir)
+	if err != nil {
+		return nil, err
+	}
 	k.inspect(ctx, c.spec.Peers)
 	k.inspect(ctx, k.unlisted([]shard.Node{own.Node}))
 	for _, p := range k.waiting() {
@@ -84,6 +88,9 @@ func (c *coordinator) cancelAll(ctx context.Context) (*Cancellation, error) {
 		ruledOut = append(ruledOut, p.standing.Restore)
 	}
 	k.cancelWhere(ctx, func(*Standing) bool { return true }, ruledOut)
+	if err := plan.discardBucket(ctx, &c.self.Options); err != nil {
+		_ = c.events.sendNotes([]string{"warning: " + err.Error()}) // the cancellation is complete, even if the caller has gone
+	}
 	out := k.result()
 	out.Returns = own.HasData
 	return out, ctx.Err()
