@@ -66,7 +66,8 @@ func (w *waitingRoom) newParticipant(record func() (shard.Node, error)) *rebuild
 		},
 		Own: func() (shard.Node, error) {
 			if root := n.cfg.Files.Dir; root != "" && attachments.ClusterOf(n.dir.Disk(), root) != "" {
-				return shard.Node{}, chat.Plain("restore", chat.Conflict, root+" has the attachments of another cluster: move them away, or change files.dir", nil)
+				return shard.Node{}, chat.Plain("restore", chat.Conflict, root+" has the attachments of another cluster: "+
+					"set cluster.abandon to "+attachments.ClusterOf(n.dir.Disk(), root)+" to reuse them, empty that directory, or change files.dir", nil)
 			}
 			return record()
 		},

@@ -25,7 +25,7 @@ func Abandon(on store.Disk, path, setting string, log *slog.Logger) (err error) 
 	if setting == "" && !existsAny(on, path, AbandonedDir, spentFile) {
 		return nil
 	}
-	dir, err := store.OpenDamagedDir(on, path)
+	dir, err := openToMove(on, path, log)
 	if err != nil {
 		return err
 	}

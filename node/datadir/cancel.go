@@ -57,7 +57,7 @@ func FinishCancel(on store.Disk, path string, s Settings, log *slog.Logger) (err
 	if s.Discard == "" && !existsAny(on, path, AbandonedDir, canceledFile) {
 		return nil
 	}
-	dir, err := store.OpenDamagedDir(on, path)
+	dir, err := openToMove(on, path, log)
 	if err != nil {
 		return err
 	}

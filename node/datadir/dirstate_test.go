@@ -117,6 +117,7 @@ func TestDirStates(t *testing.T) {
 			name: "corrupt old identity", history: setAside(joins(restored), deletes(mapFile), writes(oldIdentity)),
 			want: dirStatus{dirWithRemnant, restored, ""}, next: map[string]dirStatus{restored: {dirAbandoned, "", restored}},
 		},
+		{name: "canceling", history: setAside(writes(canceledFile)), want: dirStatus{dirCanceling, "", old}},
 		{
 			name: "no identity anywhere", history: setAside(deletes(oldIdentity)), want: dirStatus{state: dirOnlyRemnant},
 			next: map[string]dirStatus{"": {}, old: {}, mistyped: {}, restored: {}, empty: {}},

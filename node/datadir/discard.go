@@ -11,7 +11,8 @@ import (
 // DamageAdvice tells the operator what to do about corruption that a node cannot repair.
 const DamageAdvice = "keep this directory, because it may be the only copy of the data. If the cluster has other nodes, " +
 	"start them and then restart this node, or replace this node once chatnode status shows a leader for every Raft group. Otherwise, " +
-	"salvage the intact data with chatnode init --recover, or restore a backup with chatnode init --restore (docs/operations/disaster-recovery.md)"
+	"restart the nodes with cluster.abandon, and salvage the intact data with chatnode init --recover, or restore a backup with " +
+	"chatnode init --restore (docs/operations/disaster-recovery.md)"
 
 // DiscardStores deletes the watermarks (the terms and indexes that the replicas have acknowledged), Raft logs and state
 // of a node that has left all its Raft groups. Each store is removed atomically. The order of removal ensures that the

@@ -28,12 +28,25 @@ type identityCopy struct {
 // Open restores a corrupt identity file (the node and cluster IDs) or incarnation file (the data directory's random ID)
 // from its copy, and then calls [store.OpenDir].
 func Open(on store.Disk, path string, log *slog.Logger) (*store.Dir, error) {
-	if c, ok := readIdentityCopy(on, path); ok {
-		if err := c.restore(on, path, log); err != nil {
-			return nil, err
-		}
+	if err := repairIdentity(on, path, log); err != nil {
+		return nil, err
 	}
 	return store.OpenDir(on, path)
+}
+
+// openToMove is like [Open], but works with corrupt promises, which a directory may have when its cluster is abandoned.
+func openToMove(on store.Disk, path string, log *slog.Logger) (*store.Dir, error) {
+	if err := repairIdentity(on, path, log); err != nil {
+		return nil, err
+	}
+	return store.OpenDamagedDir(on, path)
+}
+
+func repairIdentity(on store.Disk, path string, log *slog.Logger) error {
+	if c, ok := readIdentityCopy(on, path); ok {
+		return c.restore(on, path, log)
+	}
+	return nil
 }
 
 func (c *identityCopy) restore(on store.Disk, path string, log *slog.Logger) error {

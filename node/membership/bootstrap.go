@@ -157,7 +157,7 @@ func Resolve(ctx context.Context, d Deps, c Config) (Membership, error) {
 		err = chat.E("start", chat.Invalid, fmt.Sprintf(
 			"the data directory %s is empty: if this node has run before, is its disk mounted? Otherwise, "+
 				"create a cluster with --bootstrap or join one with chatnode join --peer HOST:PORT. If a cluster has lost its disks, "+
-				"see chatnode init --help", d.Dir.Path()), nil)
+				"see chatnode init --recover and --restore in docs/operations/disaster-recovery.md", d.Dir.Path()), nil)
 	default:
 		if err = r.noCluster(ctx); err == nil {
 			m.Plan, err = r.newPlan()

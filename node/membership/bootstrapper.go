@@ -221,7 +221,7 @@ func (r *resolver) tryPeers(ctx context.Context, p peer.Prover, restoring *datad
 		switch {
 		case s.err == nil:
 		case errors.Is(s.err, peer.ErrNoWaiter) && !r.mayJoin(ctx, s.addr, restoring):
-			missing = append(missing, "peer "+s.addr+" belongs to a cluster that this node must not join")
+			missing = append(missing, "peer "+s.addr+" belongs to a cluster that this node must not join"+joinAdvice(restoring))
 		case errors.Is(s.err, peer.ErrNoWaiter):
 			one := *r
 			one.restoreOf = restoring

@@ -99,7 +99,8 @@ func (d *Deps) enrolByToken(ctx context.Context, addr string, own shard.Node, to
 func (r *resolver) sameCluster(ctx context.Context, cluster string) error {
 	if addr := r.otherCluster(ctx, cluster); addr != "" {
 		return chat.E("join", chat.WrongClust, fmt.Sprintf(
-			"the data directory %s belongs to cluster %s, but the node at %s belongs to another one: correct --peer or use an empty directory",
+			"the data directory %s belongs to cluster %s, but the node at %s belongs to another one: correct --peer, "+
+				"stop that node if its cluster should no longer run, or use an empty directory",
 			r.Dir.Path(), cluster, addr), nil)
 	}
 	return nil

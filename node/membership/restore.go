@@ -53,6 +53,14 @@ func restoreAdvice(r *datadir.Restoring) string {
 		"or run chatnode init --cancel against this node to return to the old cluster"
 }
 
+// joinAdvice explains a peer that [resolver.mayJoin] has rejected, unless [restoreAdvice] does.
+func joinAdvice(restoring *datadir.Restoring) string {
+	if restoring != nil {
+		return ""
+	}
+	return " (to join it, remove cluster.abandon and restart this node)"
+}
+
 func (r *resolver) restoredPlan() (*datadir.Plan, error) {
 	if datadir.IsCanceling(r.Dir) {
 		return nil, ErrCanceled

@@ -22,7 +22,9 @@ type Consent struct {
 // may be running at a peer address.
 func (c *OldCluster) Refusal(ctx context.Context, consent Consent, answers func(ctx context.Context, addr string) bool) error {
 	start, include, more := "start them instead", "stop it and pass its directory too", "Pass the data directories of more nodes if you have any"
+	rejoin := "start the other nodes"
 	if c.inPlace {
+		rejoin = "run chatnode init --cancel"
 		start, include = "return to the old cluster with chatnode init --cancel instead", "restart it with --abandon, and list all nodes in --peer"
 		more = "Include more of the old nodes if you have any"
 	}
@@ -33,8 +35,8 @@ func (c *OldCluster) Refusal(ctx context.Context, consent Consent, answers func(
 	if !consent.NoProbe {
 		if running := c.answering(ctx, answers); len(running) > 0 {
 			return refusal(chat.Conflict, "a process is still listening at the peer address of %s.\n"+
-				"If it is a node of the old cluster, start the other nodes if together they form a majority. Otherwise %s.\n"+
-				"If it is an unrelated process, or this is a recovery test, use --no-probe", strings.Join(running, ", "), include)
+				"If it is a node of the old cluster, %s if together they form a majority. Otherwise %s.\n"+
+				"If it is an unrelated process, or this is a recovery test, use --no-probe", strings.Join(running, ", "), rejoin, include)
 		}
 	}
 	if c.Complete() || consent.AcceptLoss {

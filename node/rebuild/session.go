@@ -7,6 +7,8 @@ import (
 	"os"
 	"sync"
 
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/humanize"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/service/backup"
 	"github.com/chatnode/chatnode/shard"
@@ -76,6 +78,9 @@ func (s *session) openOldDir() (*OldDirInfo, error) {
 		return nil, nil
 	}
 	old, info, err := openLocalDir(s.o.Disk, s.dir.Join(datadir.AbandonedDir), 1)
+	if chat.CodeOf(err) == chat.Corrupt {
+		err = refusal(chat.Corrupt, "%s; to omit it, move it out of the data directory, and restart the node", humanize.Of(err))
+	}
 	s.old = old
 	return &info, err
 }

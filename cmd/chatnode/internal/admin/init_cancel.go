@@ -69,8 +69,8 @@ func requestCancel(ctx context.Context, c *adminclient.Client, events *restoreEv
 		}
 	}
 	if datadir.IsRestored(status.Cluster) && status.SpentAbandon == "" {
-		return chat.Plain("init", chat.Conflict, fmt.Sprintf("no restore or recovery is in progress, because the node already runs cluster %s, "+
-			"which one has created; if the nodes still have the old data, "+rebuild.DiscardAdvice, status.Cluster, status.Cluster), nil)
+		return chat.Plain("init", chat.Conflict, fmt.Sprintf("the node already runs the restored or recovered cluster %s, so nothing was changed; "+
+			"as long as the nodes have the directory abandoned, you can still undo that: "+rebuild.DiscardAdvice, status.Cluster, status.Cluster), nil)
 	}
 	return nil
 }

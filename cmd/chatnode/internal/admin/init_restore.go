@@ -109,6 +109,7 @@ const restoreSilence = 30 * time.Second
 // initFrom repeats the request until the cluster exists. It gives up when the nodes have been unavailable for the given time.
 func (a *app) initFrom(cmd *cobra.Command, spec *rebuild.Spec, wait time.Duration, asJSON bool) error {
 	events := &restoreEvents{app: a, spec: spec, asJSON: asJSON, said: map[string]bool{}}
+	startsOver := spec.StartOver // the events reset it
 	stop := a.showBackupProgress(events)
 	status, err := a.repeatRestore(cmd, events, wait)
 	stop()
@@ -122,12 +123,18 @@ func (a *app) initFrom(cmd *cobra.Command, spec *rebuild.Spec, wait time.Duratio
 	case err != nil && asJSON && events.findings != nil:
 		_ = cli.WriteJSON(a.Stdout, recovered{Findings: events.findings})
 		return err
+	case err != nil && cmd.Context().Err() != nil && startsOver && spec.Begun:
+		return chat.Plain("init", chat.Canceled, "the command was interrupted: run it again without --start-over to resume", err)
 	case err != nil && cmd.Context().Err() != nil:
 		return chat.Plain("init", chat.Canceled, "the command was interrupted: run it again to resume", err)
 	case err != nil:
 		return err
 	case out != nil:
-		return a.writeOutcome(spec, out, asJSON)
+		if err := a.writeOutcome(spec, out, asJSON); err != nil {
+			return err
+		}
+		events.repeatWarnings()
+		return nil
 	}
 	return a.explainExisting(events, status)
 }
@@ -147,7 +154,7 @@ func (a *app) explainExisting(events *restoreEvents, status *admin.ClusterReport
 	}
 	if !events.spec.Begun { // an operator who follows the runbook again may have kept the previous value of cluster.abandon
 		a.noteBackup(fmt.Sprintf("warning: this command has restored nothing, because an earlier one with the same options has created the running cluster; "+
-			"to replace that cluster, restart all nodes with --abandon %s, and run this command again", cluster))
+			"if you meant to replace that cluster, restart all nodes with --abandon %s, and run this command again", cluster))
 	}
 	if events.asJSON {
 		return cli.WriteJSON(a.Stdout, map[string]string{"cluster": cluster})
@@ -230,6 +237,24 @@ func (e *restoreEvents) canCancel() bool {
 	return len(e.abandoned) > 0 && !strings.Contains(e.lastError, "cancel")
 }
 
+// repeatWarnings ends the output with the outcome's warnings, where the operator looks before deleting the old data.
+func (e *restoreEvents) repeatWarnings() {
+	to := e.app.Stdout
+	if e.asJSON {
+		to = e.app.Stderr
+	}
+	for _, warning := range e.outcome.Warnings {
+		fmt.Fprintln(to, "WARNING: "+humanize.Printable(warning))
+	}
+	switch {
+	case len(e.outcome.Warnings) == 0 || len(e.abandoned) == 0:
+	case e.spec.DryRun:
+		fmt.Fprintln(to, "to return to the old cluster instead, run chatnode init --cancel")
+	default:
+		fmt.Fprintf(to, "check the new cluster before you remove cluster.abandon, which deletes the old data; "+rebuild.DiscardAdvice+"\n", e.outcome.Cluster)
+	}
+}
+
 // String implements [fmt.Stringer] with the latest line of progress.
 func (e *restoreEvents) String() string {
 	if line := e.progress.Load(); line != nil {
@@ -309,11 +334,6 @@ func (a *app) writeOutcome(spec *rebuild.Spec, out *rebuild.Outcome, asJSON bool
 	if asJSON {
 		return cli.WriteJSON(a.Stdout, out)
 	}
-	defer func() { // last, where the operator looks before deleting the old data
-		for _, warning := range out.Warnings {
-			fmt.Fprintln(a.Stdout, "WARNING: "+humanize.Printable(warning))
-		}
-	}()
 	if spec.DryRun {
 		return a.writeShares(spec, out)
 	}
