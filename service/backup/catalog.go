@@ -192,7 +192,10 @@ func (p *Repository) catalog(ctx context.Context, l repoConfig) (c *Catalog, err
 			c.drafts = append(c.drafts, o)
 		}
 	}
-	return c, p.findDamage(ctx, c)
+	if err := p.findDamage(ctx, c); err != nil {
+		return nil, err
+	}
+	return c, p.dropPruned(ctx, c)
 }
 
 // newest returns the latest complete full backup, or nil if there is none.

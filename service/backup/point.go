@@ -92,6 +92,10 @@ func (p *Repository) PointIn(ctx context.Context, at time.Time, e *Extent) (*Poi
 	if pt.forks.found, err = p.findForks(ctx, c); err != nil {
 		return nil, err
 	}
+	if err := p.requireKept(ctx, pt.Base); err != nil { // the plan may lack incremental backups that were pruned with it
+		return nil, err
+	}
+	pt.repo = p.readerOf(pt.Base)
 	return pt, pt.unlock()
 }
 

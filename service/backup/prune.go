@@ -173,7 +173,8 @@ func (r *pruner) removeBackups(ctx context.Context, keep time.Duration) error {
 	}
 	// Without a complete backup from before the period, its beginning depends on damaged ones. They may be repaired, and a restore can take
 	// from one what another lacks.
-	if earliest := r.Fulls[slices.IndexFunc(r.Fulls, hasManifest)]; oldest.Ended.After(from) && earliest.Fault != nil {
+	wasCompleted := func(f *Full) bool { return !f.Interrupted }
+	if earliest := r.Fulls[slices.IndexFunc(r.Fulls, wasCompleted)]; oldest.Ended.After(from) && earliest.Fault != nil {
 		if earliest.Time().Before(from) {
 			r.o.Note(fmt.Sprintf("warning: old backups are kept until an intact one has left the --keep period, because %s is damaged: %v",
 				earliest.Name, earliest.Fault))
@@ -195,7 +196,8 @@ func (r *pruner) removeBackups(ctx context.Context, keep time.Duration) error {
 			kept = append(kept, f)
 			continue
 		}
-		for _, name := range []string{manifestCopyFile, manifestFile} { // these go first, so that a partly removed backup never looks complete
+		// The manifests go first, so that a partly removed backup never looks complete. A backup may replace the copy while the other exists.
+		for _, name := range []string{manifestCopyFile, manifestFile, manifestCopyFile} {
 			if err := r.objects.remove(ctx, f.dir()+name); err != nil {
 				return err
 			}
@@ -213,15 +215,13 @@ func (r *pruner) removeBackups(ctx context.Context, keep time.Duration) error {
 	return r.drop(ctx, old)
 }
 
-func hasManifest(f *Full) bool { return !f.Interrupted }
-
 func (r *pruner) findReferencedByManifests() error {
 	for _, f := range r.Fulls {
 		if f.Interrupted && !r.hasCrashed(f) {
 			return newError(opPrune, chat.Busy,
 				"attachments and tables were not pruned, because the backup %s is in progress or was interrupted: wait for it to finish, or remove it", f.Path)
 		}
-		if isReadable := f.Cluster == r.config.Cluster && f.Format <= Format; hasManifest(f) && !isReadable {
+		if !f.Interrupted && !f.hasManifest() {
 			_ = r.noteDamage(corruptf("the backup %s is incomplete or corrupt: %v", f.Path, f.Fault))
 		}
 		for _, table := range f.tables() {

@@ -141,10 +141,12 @@ func (r *resumingReader) connect() error {
 func (r *resumingReader) reconnect() error {
 	before := s3.ETag(r.body)
 	_ = r.body.Close()
-	if err := r.connect(); err != nil {
-		return err
-	}
-	if s3.ETag(r.body) != before {
+	switch err := r.connect(); {
+	case errors.Is(err, os.ErrNotExist):
+		r.failed = newError(opRead, chat.Unavailable, "%s was removed while it was being read: try again", r.in.locate(r.name))
+	case err != nil:
+		r.failed = err
+	case s3.ETag(r.body) != before:
 		r.failed = newError(opRead, chat.Unavailable, "%s was replaced while it was being read: try again", r.in.locate(r.name))
 	}
 	return r.failed

@@ -108,7 +108,7 @@ func (p *Repository) scan(ctx context.Context, c *Catalog, o scanOptions) (*veri
 	if v.out.Damaged == 0 {
 		return v, nil
 	}
-	if pruned, err := v.wasPruned(ctx); err != nil || !pruned {
+	if pruned, err := v.hasShrunk(ctx, v.Catalog); err != nil || !pruned {
 		return v, err
 	}
 	again, err := v.rescan(ctx) // what is missing may no longer be needed
@@ -127,25 +127,6 @@ func (v *verifier) rescan(ctx context.Context) (*verifier, error) {
 		return nil, err
 	}
 	return v.scan(ctx, c, scanOptions{suspects: v.corrupt, decode: v.decode, inBackup: v.inBackup})
-}
-
-// wasPruned reports whether backups have been removed since the catalog was read. Pruning begins with the manifests.
-func (v *verifier) wasPruned(ctx context.Context) (bool, error) {
-	now, err := v.listFulls(ctx)
-	if err != nil {
-		return false, err
-	}
-	for _, was := range v.Fulls {
-		remains := func(f *Full) bool { return f.Name == was.Name && len(f.manifests()) > 0 }
-		if len(was.manifests()) > 0 && !slices.ContainsFunc(now, remains) {
-			return true, nil
-		}
-	}
-	if len(v.Increments) == 0 {
-		return false, nil
-	}
-	oldest, err := v.objects.list(ctx, logDir)
-	return !slices.ContainsFunc(oldest, func(o object) bool { return o.name == v.Increments[0].name }), err
 }
 
 // structure verifies the parts of a repository that belong to no single backup: the configuration file and, in a tar file, the archive
@@ -251,7 +232,7 @@ func (v *verifier) manifests(ctx context.Context, f *Full) error {
 	}
 	for name, why := range damage {
 		canRepair := v.inBackup && intact != nil
-		if !canRepair || v.put(ctx, f.dir()+name, intact) != nil {
+		if !canRepair || !v.replaceManifest(ctx, f, name, intact) {
 			_ = v.found(why)
 		} else if why != nil {
 			v.repaired++
@@ -380,7 +361,7 @@ func (v *verifier) continueLogs(inc Increment, h *header, reached []uint64) []ui
 	var missing error
 	for i, s := range h.Groups {
 		begins := func(f *Full) bool { return i < len(f.Groups) && f.Groups[i].Index == s.After }
-		skips := reached[i] > 0 && s.After > reached[i]
+		skips := reached[i] > 0 && s.After > reached[i] && v.needsLog(s.Group, s.After)
 		isDeliberate := s.Snapshot != nil || s.After == s.Gap
 		if skips && !isDeliberate && !slices.ContainsFunc(v.Fulls, begins) {
 			missing = corruptf("log entries %d to %d of Raft group %d are missing before %s", reached[i]+1, s.After, s.Group, inc.name)
