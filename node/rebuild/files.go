@@ -75,32 +75,38 @@ func (r *FileReport) add(more *FileReport) {
 
 // restoreFiles restores the attachments that a Raft group references, and updates the rows of those that move between the nodes and the S3
 // bucket.
-func (b *builder) restoreFiles(ctx context.Context, state *store.GroupState, o FileOptions) (report FileReport, _ error) {
+func (b *builder) restoreFiles(ctx context.Context, state *store.GroupState, o FileOptions) (result Result, _ error) {
 	for after := (rows.FileKey{}); ; {
 		list, err := nextFiles(state, after)
 		if err != nil || len(list) == 0 {
-			return report, err
+			return result, err
 		}
 		after = list[len(list)-1].Key
-		each, before := make([]FileReport, len(list)), slices.Clone(list)
+		each, damage, before := make([]FileReport, len(list)), make([]error, len(list)), slices.Clone(list)
 		fetching, ctx := errgroup.WithContext(ctx)
 		fetching.SetLimit(filesInFlight)
 		for i := range list {
-			fetching.Go(func() error { return b.restoreFile(ctx, &list[i], o, &each[i]) })
+			fetching.Go(func() (err error) {
+				damage[i], err = b.restoreFile(ctx, &list[i], o, &each[i])
+				return err
+			})
 		}
 		if err := fetching.Wait(); err != nil {
-			return report, err
+			return result, err
 		}
 		var moved []Row
 		for i := range list {
-			report.add(&each[i])
+			result.Files.add(&each[i])
+			if damage[i] != nil {
+				result.FileLoss = withLostFile(result.FileLoss, state.ID(), &list[i], damage[i])
+			}
 			if f := &list[i]; f.Where != before[i].Where {
 				key := f.Key.Row(uint32(state.ID()))
 				moved = append(moved, Row{key, fsm.AppendChecksum(key, rows.Append(nil, f))})
 			}
 		}
 		if err := patch(state, moved); err != nil {
-			return report, err
+			return result, err
 		}
 	}
 }
@@ -118,8 +124,8 @@ func nextFiles(state *store.GroupState, after rows.FileKey) (list []rows.File, e
 }
 
 // restoreFile restores an attachment and its preview, and sets f.Where. A missing or corrupt file is only counted, so that it does not prevent
-// the rest of the restore.
-func (b *builder) restoreFile(ctx context.Context, f *rows.File, o FileOptions, report *FileReport) error {
+// the rest of the restore. The result `damage` is set if a backup has stored the attachment, but cannot supply it.
+func (b *builder) restoreFile(ctx context.Context, f *rows.File, o FileOptions, report *FileReport) (damage, _ error) {
 	for _, c := range backup.CopiesOf(f) {
 		var err error
 		if c.Preview {
@@ -132,13 +138,16 @@ func (b *builder) restoreFile(ctx context.Context, f *rows.File, o FileOptions, 
 		}
 		switch {
 		case err != nil && !isLost(err):
-			return err
+			return nil, err
 		case err != nil && !c.Preview:
 			report.Files.Missing++
 			report.LostFiles = append(report.LostFiles, LostFile{Conv: f.Conv, Seq: f.Seq})
+			if b.point != nil && !errors.Is(err, fs.ErrNotExist) {
+				damage = err
+			}
 		}
 	}
-	return nil
+	return damage, nil
 }
 
 // isLost reports whether an error means that the source has no intact copy of a file.

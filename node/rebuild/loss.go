@@ -9,7 +9,9 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/humanize"
 	"github.com/chatnode/chatnode/service/backup"
 	"github.com/chatnode/chatnode/shard"
 )
@@ -36,6 +38,21 @@ type Loss struct {
 	Files       []LostFile `json:"files,omitempty"` // the first of those attachments
 
 	last uint64 // the log index at the time After
+}
+
+// withLostFile adds an attachment to the loss of a Raft group's attachments, which may be nil so far.
+func withLostFile(l *Loss, g shard.GroupID, f *rows.File, damage error) *Loss {
+	if l == nil {
+		cause := "an attachment in the backup is truncated or corrupt"
+		if backup.IsDamage(damage) {
+			cause = humanize.Reason(damage)
+		}
+		l = &Loss{Group: g, Causes: []string{cause}}
+	}
+	if l.Attachments++; len(l.Files) < namesMax {
+		l.Files = append(l.Files, LostFile{Conv: f.Conv, Seq: f.Seq})
+	}
+	return l
 }
 
 // Settings returns the cluster-wide settings that are stored in the slots of a loss.

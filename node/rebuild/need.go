@@ -179,7 +179,7 @@ func (p *Plan) temporaryBytes(built []uint64, atOnce int) (bytes uint64) {
 	largest := slices.Max(built)
 	if p.regroups() {
 		bytes = slices.Max(p.From.sizes(p.From.Groups))
-	} else if p.From.Groups > 1 { // a group is assembled from a temporary copy if one of its slots was moving
+	} else if p.From.Groups > 1 || len(p.From.Damaged) > 0 { // a group is assembled from a temporary copy if it is damaged, or a slot was moving
 		bytes = largest
 	}
 	if p.Later != nil {

@@ -54,7 +54,8 @@ var phases = []phase{
 	{name: "update-accounts", title: updatingAccounts, when: repeatsDeletions, leaves: journaledSteps, run: (*coordinator).applyRouted},
 	{name: "reconcile-again", title: repairingReferences, when: repeatsDeletions, leaves: journaledSteps, run: (*coordinator).reconcile},
 
-	// Each first replica fetches the attachments that its rows refer to and its node or the bucket lacks. A missing one is reported, but is no error.
+	// Each first replica fetches the attachments that its rows refer to and its node or the bucket lacks. One that was never backed up is only
+	// counted. One that is damaged in the backup is a loss, like those of the phase confirm-losses.
 	{name: "attachments", title: "restoring attachments", when: always, leaves: journaledSteps, run: (*coordinator).restoreAttachments},
 
 	// Each first replica gets a Raft log and its voters. Every other replica then copies it, or repeats its steps on its node's old replica.

@@ -216,10 +216,15 @@ func (c *coordinator) restoreAttachments(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	var losses []Loss
 	for i := range results {
 		c.report.add(&results[i].Files)
+		if loss := results[i].FileLoss; loss != nil {
+			losses = append(losses, *loss)
+		}
 	}
-	return nil
+	c.report.Losses = append(c.report.Losses, losses...)
+	return c.confirm(losses)
 }
 
 // replicate gives each Raft group its other replicas.

@@ -46,11 +46,13 @@ type Result struct {
 	Admin  Admin            `json:",omitzero"`  // of reconcileStep
 	Change backup.Amendment `json:",omitzero"`  // of orphansStep, deletionsStep and routedStep
 	Files  FileReport       `json:",omitzero"`  // of filesStep
+
+	FileLoss *Loss `json:",omitempty"` // of filesStep; the part of the missing attachments that is due to a damaged backup
 }
 
 // hasLoss reports whether the step has found that a damaged backup cannot supply something.
 func (r *Result) hasLoss() bool {
-	return r.Survey.Damage != nil && len(r.Survey.Damage.Losses) > 0
+	return r.FileLoss != nil || r.Survey.Damage != nil && len(r.Survey.Damage.Losses) > 0
 }
 
 // Survey describes an old Raft group.
@@ -172,8 +174,7 @@ func (s filesStep) take(ctx context.Context, b *builder, group *store.GroupState
 	if err := b.dropTemporary(); err != nil { // no step needs those stores any longer, and the attachments may need their space
 		return Result{}, err
 	}
-	report, err := b.restoreFiles(ctx, group, s.options)
-	return Result{Files: report}, err
+	return b.restoreFiles(ctx, group, s.options)
 }
 
 // copyStep copies the group from the node that has its first replica.

@@ -78,9 +78,14 @@ func (c *Catalog) narrow(e *Extent) {
 // PointIn is like [Repository.Point], but ignores backups beyond the extent e, unless that is nil. Several processes can thus select the same
 // restore point while backups continue.
 func (p *Repository) PointIn(ctx context.Context, at time.Time, e *Extent) (*Point, error) {
-	c, err := p.List(ctx)
+	l, err := p.requireConfig(ctx, opRead)
 	if err != nil {
 		return nil, err
+	}
+	p = p.forRestore()
+	c, err := p.catalog(ctx, l)
+	if err != nil {
+		return nil, p.explain(opRead, err)
 	}
 	if e != nil {
 		c.narrow(e)

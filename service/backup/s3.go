@@ -133,6 +133,11 @@ func (r *resumingReader) connect() error {
 	if errors.Is(err, s3.ErrArchived) {
 		return archivedDamage(r.name, r.in.storageClass(r.ctx, r.name))
 	}
+	if errors.Is(err, s3.ErrRejected) { // servers answer a range beyond the end with fewer bytes or with an error
+		if o, _ := r.in.stat(r.ctx, r.name); o != nil && o.size < r.offset+r.left {
+			return damagef(r.name, "is truncated")
+		}
+	}
 	return err
 }
 

@@ -110,6 +110,14 @@ func (s *Server) Store(tb testing.TB, key string, content []byte) {
 	}
 }
 
+// Remove deletes an object without a request.
+func (s *Server) Remove(tb testing.TB, key string) {
+	tb.Helper()
+	if _, err := s.objects.DeleteObject(Bucket, key); err != nil {
+		tb.Fatal(err)
+	}
+}
+
 // Objects returns the contents of all objects, by key.
 func (s *Server) Objects(tb testing.TB) map[string][]byte {
 	tb.Helper()

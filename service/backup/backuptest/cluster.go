@@ -57,9 +57,9 @@ func newGroup(id shard.GroupID) group {
 	return group{machine: fsm.New(uint32(id), conv.New(), user.New(), move.New(), webhook.New())}
 }
 
-func open(tb testing.TB, id string, groups int, level fsm.Level) *Cluster {
+func open(tb testing.TB, id string, groups int, level fsm.Level, o store.StateOptions) *Cluster {
 	tb.Helper()
-	s, err := store.OpenState(tb.TempDir(), store.StateOptions{})
+	s, err := store.OpenState(tb.TempDir(), o)
 	if err != nil {
 		tb.Fatal(err)
 	}
@@ -79,7 +79,7 @@ func open(tb testing.TB, id string, groups int, level fsm.Level) *Cluster {
 // New creates a cluster in which each Raft group has a few rows of filler data.
 func New(tb testing.TB, id string, groups int) *Cluster {
 	tb.Helper()
-	c := open(tb, id, groups, fsm.Level1)
+	c := open(tb, id, groups, fsm.Level1, store.StateOptions{})
 	for g := 1; g <= groups; g++ {
 		c.Put(tb, shard.GroupID(g), 1, 20)
 	}
@@ -89,7 +89,13 @@ func New(tb testing.TB, id string, groups int) *Cluster {
 // NewChat creates an empty cluster at the latest feature level. Add data to it with [Cluster.Do].
 func NewChat(tb testing.TB, id string, groups int) *Cluster {
 	tb.Helper()
-	c := open(tb, id, groups, fsm.LevelMax)
+	return NewChatIn(tb, id, groups, store.StateOptions{})
+}
+
+// NewChatIn is like [NewChat], with options for the store, such as the size of its tables.
+func NewChatIn(tb testing.TB, id string, groups int, o store.StateOptions) *Cluster {
+	tb.Helper()
+	c := open(tb, id, groups, fsm.LevelMax, o)
 	for g := 1; g <= groups; g++ {
 		c.apply(tb, shard.GroupID(g), fsm.Encode(nil, fsm.RaiseLevel{To: fsm.LevelMax}))
 	}

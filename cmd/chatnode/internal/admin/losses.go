@@ -45,9 +45,11 @@ func lossLines(l *rebuild.Loss) []string {
 	switch {
 	case l.Attachments > 0:
 		lines = append(lines, fmt.Sprintf("%s: %d attachments cannot be restored", where, l.Attachments))
+		var messages []string
 		for _, f := range l.Files {
-			add("lost", fmt.Sprintf("a file attached to message %d in %s", f.Seq, f.Conv))
+			messages = append(messages, fmt.Sprintf("message %d in %s", f.Seq, f.Conv))
 		}
+		add("messages that lose one", nameList(messages))
 	case l.After.IsZero():
 		lines = append(lines, inSlots+": no conversation and no account can be restored")
 		add("lost conversations", nameList(l.Affected.Conversations))
