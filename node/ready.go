@@ -141,7 +141,8 @@ func (n *base) awaitService(ctx context.Context) error {
 			return nil // the caller stops the process
 		default:
 			n.log.Warn("some Raft groups have no quorum; the node becomes ready when at least one has a leader",
-				"advice", "start the missing nodes; only if their disks are permanently lost, see chatnode init --help")
+				"advice", "start the missing nodes; only if their disks are permanently lost, "+
+					"use chatnode init --recover (docs/operations/disaster-recovery.md)")
 			n.background("missing members", n.view.TellMissing)
 			n.background("readiness", n.awaitQuorum)
 			return nil

@@ -9,8 +9,8 @@ import (
 )
 
 // LostForGood is the advice for a cluster whose majority cannot be restarted.
-const LostForGood = "only if the disks of those nodes are permanently lost: run chatnode recover to build a new cluster from the remaining data " +
-	"directories (docs/operations/disaster-recovery.md)"
+const LostForGood = "only if the disks of those nodes are permanently lost: restart the remaining nodes with cluster.abandon, " +
+	"and run chatnode init --recover to build a new cluster from their data (docs/operations/disaster-recovery.md)"
 
 // advice returns the operator's next steps for unavailable replicas, most urgent first. The console's health.js
 // implements the same rules.
@@ -66,8 +66,8 @@ func (r *ClusterReport) quorumAdvice() (out []string) {
 		case g.Leader != "" || needed <= 0:
 		case needed > len(silent):
 			return []string{fmt.Sprintf("quorum is lost, and the data of %s is outdated or has diverged, so restarting does not help: "+
-				"unless you have later data directories of those nodes, stop all nodes, keep every data directory, and run chatnode recover with all of them "+
-				"(docs/operations/disaster-recovery.md)", strings.Join(unusable, ", "))}
+				"unless you have later data directories of those nodes, keep every data directory, restart all nodes with cluster.abandon, "+
+				"and run chatnode init --recover (docs/operations/disaster-recovery.md)", strings.Join(unusable, ", "))}
 		case !slices.Contains(out, text):
 			out = append(out, text)
 		}

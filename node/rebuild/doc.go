@@ -13,7 +13,8 @@
 //
 // # Entry points
 //
-//   - [Participant] serves chatnode init --restore and --recover on nodes that are waiting for a cluster. protocol.go has their messages.
+//   - [Participant] serves chatnode init --restore, --recover and --cancel on nodes that are waiting for a cluster. protocol.go has their
+//     messages, and cancel.go explains the way back.
 //   - [Build] and [Restore] serve chatnode recover and chatnode restore. They run the coordinator and one builder in the same process, for a
 //     single new directory.
 //   - [Rehearse] serves chatnode backup verify --deep. It takes the steps for one Raft group at a time, without a coordinator.

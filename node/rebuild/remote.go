@@ -148,7 +148,7 @@ func (r *remote) unavailable(ctx context.Context, cause error) error {
 		return ctx.Err()
 	}
 	return chat.Plain(op, chat.Unavailable, fmt.Sprintf(
-		"the node at %s must be running and waiting for a cluster, without data of its own: %s", r.addr, humanize.Reason(cause)), nil)
+		"the node at %s must be running and waiting for a cluster, with cluster.abandon if it has data: %s", r.addr, humanize.Reason(cause)), nil)
 }
 
 // response sends the frames for one request. Data and signs of life come from different goroutines.

@@ -42,7 +42,7 @@ func (a *app) backupCommand() *cobra.Command {
 		Short: "Create, list, verify or prune backups",
 		Long: `Back up all Raft groups and uploaded files while the cluster keeps running. The
 backup contains every write that was acknowledged before the command started.
-Use "chatnode restore" to create a new cluster from it.
+Use "chatnode init --restore" to create a new cluster from it.
 
 DEST is a local directory, a file whose name ends in .tar, or an S3 URL of the
 form s3://BUCKET/PREFIX?endpoint=URL&region=NAME. S3 credentials are read from

@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"context"
 	"fmt"
 	"log/slog"
 	"slices"
@@ -14,6 +15,7 @@ import (
 	"github.com/chatnode/chatnode/internal/humanize"
 	"github.com/chatnode/chatnode/node"
 	"github.com/chatnode/chatnode/node/rebuild"
+	"github.com/chatnode/chatnode/service/backup"
 	"github.com/chatnode/chatnode/shard"
 )
 
@@ -57,6 +59,13 @@ func (a *app) rebuildOptions(cmd *cobra.Command) (rebuild.Options, error) {
 		o.Groups = cfg.Cluster.Groups
 	}
 	return o, err
+}
+
+// warnOfNested names the destinations inside a repository, which may have the backups that the operator means.
+func (a *app) warnOfNested(ctx context.Context, repo *backup.Repository) {
+	for _, warning := range repo.NestedWarnings(ctx) {
+		a.noteBackup("WARNING: " + warning)
+	}
 }
 
 // writeRebuilt prints the missing files and the next steps after a restore or recovery.

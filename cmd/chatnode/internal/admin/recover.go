@@ -59,7 +59,7 @@ func (a *app) recoverCommand() *cobra.Command {
 		Long: `Create the first node of a new cluster from the surviving data directories of a
 cluster in which a Raft group has permanently lost its majority. If you can
 still start a majority of the nodes, do that instead, because it loses no data.
-If no data directory survives, use "chatnode restore". To recover the
+If no data directory survives, use "chatnode init --restore". To recover the
 nodes in place, without copying their directories, use "chatnode init --recover".
 
 Stop all surviving nodes and copy their data directories to one machine. The
@@ -105,6 +105,7 @@ func (a *app) recover(cmd *cobra.Command, r *recovery, o rebuild.Options) (err e
 			return err
 		}
 		defer repo.Close()
+		a.warnOfNested(ctx, repo)
 		b, err := repo.Point(ctx, time.Time{})
 		if err == nil {
 			r.Backup, err = rebuild.FromBackup(b)

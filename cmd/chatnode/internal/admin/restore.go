@@ -101,6 +101,7 @@ func (a *app) restore(cmd *cobra.Command, dest string, f *restoreFlags, acceptLo
 		return err
 	}
 	a.noteAll(point.Warnings())
+	a.warnOfNested(cmd.Context(), repo)
 	var later *backup.Deletions
 	if !at.IsZero() && !f.undoDeletions {
 		if later, err = point.LaterDeletions(cmd.Context()); err != nil {

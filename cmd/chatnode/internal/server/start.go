@@ -142,7 +142,7 @@ func warnIgnoredGroups(log *slog.Logger, asked, has int) {
 			"instead", fmt.Sprintf("chatnode groups add %d", asked-has))
 	case asked < has:
 		log.Warn("cluster.groups (--groups) is ignored, because it applies only to a new cluster", "asked", asked, "groups", has,
-			"instead", fmt.Sprintf("remove the setting; to reduce the number of Raft groups, restore a backup with chatnode restore --groups %d", asked))
+			"instead", fmt.Sprintf("remove the setting; to reduce the number of Raft groups, restore a backup with chatnode init --restore and --groups %d", asked))
 	}
 }
 

@@ -3,6 +3,8 @@ import { locale, t } from "../i18n/translate.js";
 import { count, listOf } from "../lib/format.js";
 import { abridged, percent, span } from "./format.js";
 
+const recovery = { setting: "cluster.abandon", command: "chatnode init --recover" };
+
 const day = 864e5;
 const soon = 14; // days of disk that are worth a word
 export const farBehind = 1000; // entries
@@ -148,14 +150,14 @@ function lostGroups({ groups, nodes }) {
     const least = needed(all[0]);
     if (least > silent.length) {
       const unusable = stoppedOf(all[0]).filter((node) => !silent.includes(node));
-      const advice = t("consoleHealth.recoverUnusable", { nodes: listOf(unusable), command: "chatnode recover" });
+      const advice = t("consoleHealth.recoverUnusable", { nodes: listOf(unusable), ...recovery });
       return { level: "bad", title: stopped(all, groups), text: [advice], open: unusable[0] };
     }
     const start = least === 1
       ? t("consoleHealth.startOne", { nodes: anyOf(silent) })
       : t("consoleHealth.startSeveral", { needed: least, nodes: listOf(silent) });
     const unreachable = t("consoleHealth.replicasUnreachable", { count: silent.length, total: all[0].replicas.length });
-    const text = least > 0 ? [unreachable, start, t("consoleHealth.recover", { command: "chatnode recover" })] : [t("consoleHealth.electing")];
+    const text = least > 0 ? [unreachable, start, t("consoleHealth.recover", recovery)] : [t("consoleHealth.electing")];
     return { level: "bad", title: stopped(all, groups), text, open: silent[0] };
   });
 }

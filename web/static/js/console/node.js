@@ -11,7 +11,8 @@ import { LongTable, ofGroups } from "./long-table.js";
 const command = (text) => html`<p class="cmd">${commandLine(text)}</p>`;
 
 function adviceIfLost({ node, state }, { status, access }, ask) {
-  if (majorityLost(status)) return html`<p>${t("consoleNodes.lostWithoutQuorum")}</p>${command("restore --help")}`;
+  if (majorityLost(status))
+    return html`<p>${t("consoleNodes.lostWithoutQuorum", { setting: "cluster.abandon" })}</p>${command("init --recover --dry-run")}`;
   if (state === "leaving") return html`<p>${t("consoleNodes.beingRemoved")}</p>`;
   const { peer } = status.nodes.find((n) => n.reachable) ?? {};
   const first = replaceable(node, status)
