@@ -54,6 +54,8 @@ func (p *progress) knowsDeletions() bool { return p.covered == p.taken || p.harm
 type headScan struct {
 	from  reads.Place
 	index uint64
+
+	skipped atomic.Bool // for lack of disk space, it has left out conversations that were never indexed
 }
 
 // progresses has the progress of each Raft group. Only [progress.changes] may be used outside the goroutine of the indexing pass.
@@ -70,6 +72,7 @@ type moved struct {
 	place   reads.Place
 	head    chat.Seq
 	trimmed bool // retention or the conversation's deletion may have removed its oldest messages
+	scanned bool // it was found by a [headScan]
 }
 
 func movedOf(p reads.Place, h *rows.Head) moved {
@@ -180,6 +183,9 @@ func (f *following) scanHeads(ctx context.Context) error {
 		f.scan = &headScan{index: f.taken}
 	}
 	for began := mono.Now(); ; {
+		if f.harmless && f.lacksRoom() {
+			return nil
+		}
 		more, scanned := false, 0
 		err := f.followListed(ctx, func(v View) (list []moved, err error) {
 			err = rows.ScanHeads(v, uint32(f.group), f.scan.from[:], func(p []byte, h rows.Head) bool {
@@ -187,19 +193,31 @@ func (f *following) scanHeads(ctx context.Context) error {
 				if more = len(list) == movedMax || scanned > scannedMax; more {
 					f.scan.from = reads.Place(p)
 				} else if h.Index > f.covered {
-					list = append(list, movedOf(reads.Place(p), &h))
+					c := movedOf(reads.Place(p), &h)
+					c.scanned = true
+					list = append(list, c)
 				}
 				return !more
 			})
 			return list, err
 		})
 		if err == nil && !more {
-			f.covered, f.scan = f.scan.index, nil
+			f.endScan()
 		}
 		if err != nil || !more || mono.Since(began) >= f.slice {
 			return err
 		}
 	}
+}
+
+// endScan closes the gap. If the scan has skipped conversations, another one must follow, but that can wait.
+func (f *following) endScan() {
+	if f.scan.skipped.Load() {
+		f.harmless = f.harmless || f.since <= f.scan.index
+	} else {
+		f.covered = f.scan.index
+	}
+	f.scan = nil
 }
 
 // followListed indexes the conversations that the function `find` returns.
@@ -226,6 +244,10 @@ func (f *following) followListed(ctx context.Context, find func(View) ([]moved, 
 // followConversation indexes a conversation's new entries, and reindexes the blocks whose messages have changed.
 func (f *following) followConversation(ctx context.Context, w *worker, c moved) error {
 	u, err := f.beginUpdate(w, c.place)
+	if isBacklog := err == nil && c.scanned && u.seen == 0; isBacklog && f.lacksRoom() {
+		f.scan.skipped.Store(true)
+		return nil
+	}
 	if u.seen == 0 && c.head > partEntries { // index only the recent entries now; the method `older` indexes the history
 		u.seen = (c.head - partEntries) / blockEntries * blockEntries
 		u.low, u.high = u.seen, u.seen
@@ -259,6 +281,9 @@ func (f *following) older(ctx context.Context) (more bool, failed error) {
 		f.round = new(reads.Place)
 	}
 	for began := mono.Now(); ; {
+		if f.lacksRoom() {
+			return true, failed
+		}
 		list, next, err := listUnfinished(f.state, f.group, *f.round)
 		if err != nil {
 			return false, err
@@ -267,6 +292,9 @@ func (f *following) older(ctx context.Context) (more bool, failed error) {
 		f.each(ctx, len(list), func(w *worker, i int) {
 			u, err := f.beginUpdate(w, list[i])
 			for n := 0; err == nil && u.low > 0 && n < 1<<min(f.rounds, 20) && (n == 0 || mono.Since(began) < f.slice); n++ {
+				if f.lacksRoom() {
+					break
+				}
 				err = u.change(ctx, u.writeOlder)
 			}
 			errs[i], left[i] = unlessLeft(err), err == nil && u.low > 0

@@ -65,6 +65,8 @@ type Index struct {
 	damaged atomic.Bool // the index must be rebuilt
 	anew    bool        // a rebuild is in progress, so a corruption error may come from a message, not from the index
 
+	waiting bool // see [Index.waitsForRoom]
+
 	keepingUp atomic.Bool // the workers are indexing new entries, and not a backlog
 
 	current  atomic.Int64 // everything written before this time is indexed; from mono.Now
@@ -226,7 +228,8 @@ func (x *Index) pass(ctx context.Context) (more, ok bool) {
 		x.current.Store(begun)
 		x.anew = false
 	}
-	return more, true
+	waits := x.waitsForRoom(more)
+	return more && !waits, true
 }
 
 // Behind returns the index's lag: the time since it was last fully up to date with the replicas. It is 0 if the index is disabled.
