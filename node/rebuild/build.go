@@ -85,27 +85,16 @@ func Build(ctx context.Context, src Source, o Options) (Report, error) {
 // build does the work of the phases plan, begin and commit for a single directory, and leaves the others to a coordinator.
 func build(ctx context.Context, src Source, later *backup.Deletions, o Options) (_ Report, err error) {
 	o.fill()
-	plan := &Plan{Cluster: datadir.NewRestoredID(""), From: src.Origin(), LeaveInBucket: o.LeaveInBucket}
-	if err := plan.setGroups(o.Groups); err != nil {
+	plan, err := planAlone(src, later, &o)
+	if err != nil {
 		return Report{}, err
-	}
-	if later != nil {
-		later.AcceptLoss = o.AcceptLoss
-		if plan.Later, err = later.Groups(); err != nil {
-			return Report{}, err
-		}
 	}
 	c := &coordinator{log: o.Logger, acceptLoss: o.AcceptLoss, showLosses: o.ShowLosses}
 	var notes []string
 	prepare := func(m Machine) (err error) {
 		c.machines = []Machine{m}
-		if err := sortFiles(ctx, src, &plan.From, m.Bucket, o.LeaveInBucket); err != nil {
-			return err
-		}
-		if notes, err = plan.chooseBucket(c.machines, nil); err != nil {
-			return err
-		}
-		return plan.place(c.machines, 1)
+		notes, err = plan.placeAlone(ctx, src, m)
+		return err
 	}
 	err = inNewDir(ctx, src, later, o, prepare, func(b *builder) (*datadir.Plan, error) {
 		c.nodes, b.point = b.nodes, pointOf(src)
@@ -123,4 +112,28 @@ func build(ctx context.Context, src Source, later *backup.Deletions, o Options) 
 	}
 	c.report.Notes = append(notes, c.report.Notes...)
 	return c.report, nil
+}
+
+// planAlone begins the plan for a single directory.
+func planAlone(src Source, later *backup.Deletions, o *Options) (_ *Plan, err error) {
+	plan := &Plan{Cluster: datadir.NewRestoredID(""), From: src.Origin(), LeaveInBucket: o.LeaveInBucket}
+	if err := plan.setGroups(o.Groups); err != nil {
+		return nil, err
+	}
+	if later != nil {
+		later.AcceptLoss = o.AcceptLoss
+		plan.Later, err = later.Groups()
+	}
+	return plan, err
+}
+
+// placeAlone completes that plan, and checks the machine's free space. The notes are about the bucket, and may explain an error.
+func (p *Plan) placeAlone(ctx context.Context, src Source, m Machine) (notes []string, err error) {
+	if err := sortFiles(ctx, src, &p.From, m.Bucket, p.LeaveInBucket); err != nil {
+		return nil, err
+	}
+	if notes, err = p.chooseBucket([]Machine{m}, nil); err != nil {
+		return nil, err
+	}
+	return notes, p.place([]Machine{m}, 1)
 }

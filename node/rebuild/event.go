@@ -56,7 +56,7 @@ func (c *coordinator) outcome() *Outcome {
 	for node := range c.machines {
 		m := &c.machines[node]
 		need := c.plan.need(node, m)
-		share := Share{Node: m.ID, NeedBytes: need.total(), FreeBytes: m.FreeBytes + m.FilesFree}
+		share := Share{Node: m.ID, NeedBytes: need.Total(), FreeBytes: m.FreeBytes + m.FilesFree}
 		if m.Headroom != nil || c.spec.NoHeadroom { // a node of release 0.8.0 does not report enough
 			share.Needs = need
 		}

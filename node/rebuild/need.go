@@ -47,7 +47,8 @@ func (n *Need) headroom() uint64 {
 	return n.SearchIndex + n.Compactions + n.MissingReplicas + n.Ballast
 }
 
-func (n *Need) total() uint64 {
+// Total returns the sum of the parts.
+func (n *Need) Total() uint64 {
 	return n.Tables + n.Attachments + n.Temporary + n.Logs + n.Reserve + n.headroom()
 }
 
@@ -193,17 +194,17 @@ func (p *Plan) checkRoom(node int, m *Machine) error {
 	free, where := m.FreeBytes, m.DataDir
 	if m.SeparateFiles {
 		files := Need{Attachments: n.Attachments}
-		if n.Attachments = 0; free >= n.total() {
+		if n.Attachments = 0; free >= n.Total() {
 			n, free, where = files, m.FilesFree, "files.dir"
 		}
 	}
-	if free >= n.total() {
+	if free >= n.Total() {
 		return nil
 	}
 	text := fmt.Sprintf("node %s has only %s free in %s, but needs %s (%s): free some space, use larger disks or add nodes",
-		m.ID, humanize.Bytes(int64(free)), where, humanize.Bytes(int64(n.total())), &n)
+		m.ID, humanize.Bytes(int64(free)), where, humanize.Bytes(int64(n.Total())), &n)
 	if len(p.Nodes) == 1 {
-		text = fmt.Sprintf("only %d bytes are free in %s, but %d are needed (%s): free some space or use a directory on a larger disk", free, where, n.total(), &n)
+		text = fmt.Sprintf("only %d bytes are free in %s, but %d are needed (%s): free some space or use a directory on a larger disk", free, where, n.Total(), &n)
 	}
 	return chat.Plain(op, chat.DiskFull, text+p.adviceForLess(&n, m), nil)
 }

@@ -210,8 +210,8 @@ func TestReleasedBackupWithCorruptManifest(t *testing.T) {
 			c.work(5)
 			c.increment()
 		}
-		c.damage(c.objects(dir+"/manifest.copy.json")[0], removed)
-		c.damage(c.objects(dir+"/manifest.json")[0], flipped)
+		c.damage(c.objects(dir + "/manifest.copy.json")[0], removed)
+		c.damage(c.objects(dir + "/manifest.json")[0], flipped)
 		if losses := c.restoreDamaged(t, Options{}); (len(losses) == 0) != increments {
 			t.Errorf("with increments: %t, the losses are %+v", increments, losses)
 		}

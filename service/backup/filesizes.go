@@ -3,8 +3,9 @@ package backup
 import (
 	"context"
 	"crypto/sha256"
-	"hash/maphash"
 	"strings"
+
+	"github.com/cespare/xxhash/v2"
 )
 
 // encryptionOverhead is an upper bound of what encryption has added to an object. The header grows with the number of recipients.
@@ -16,45 +17,17 @@ func (pt *Point) LargeFileBytes(ctx context.Context, from int64) (uint64, error)
 	if pt.Files.Bytes == 0 {
 		return 0, nil
 	}
-	seed, referenced := maphash.MakeSeed(), map[uint64]struct{}{} // hashes, because there may be many millions of names
-	err := pt.eachFileName(ctx, func(name string) error {
-		referenced[maphash.String(seed, name)] = struct{}{}
-		return nil
-	})
-	if err != nil {
-		return 0, err
-	}
 	sizes := fileSizes{from: from, encrypted: pt.Base.Key != nil || len(pt.keys) > 1}
-	err = pt.repo.objects.walk(ctx, filesDir, func(o object) error {
-		key := maphash.String(seed, o.name)
-		if _, ok := referenced[key]; ok {
-			delete(referenced, key) // the walk may visit an object twice
+	seen := map[uint64]bool{} // the walk may visit an object twice; hashes, because there may be many millions of names
+	err := pt.repo.objects.walk(ctx, filesDir, func(o object) error {
+		referenced, err := pt.files.has(ctx, pt.repo, o.name)
+		if key := xxhash.Sum64String(o.name); referenced && !seen[key] {
+			seen[key] = true
 			sizes.add(o)
 		}
-		return nil
+		return err
 	})
 	return sizes.largeBytes(pt.Files), err
-}
-
-// eachFileName visits the attachment objects that the full backup and the incremental backups up to the restore point reference.
-func (pt *Point) eachFileName(ctx context.Context, visit func(name string) error) error {
-	p := pt.repo
-	if err := p.eachName(ctx, pt.Base.dir(), pt.Base.Names, visit); err != nil {
-		return err
-	}
-	first, err := p.firstIncrementAfter(ctx, pt.catalog, pt.Base)
-	if err != nil {
-		return err
-	}
-	return p.eachHeader(ctx, pt.catalog.config, pt.catalog.Increments[first:], func(_ Increment, h *header, err error) error {
-		if isCorruption(err) || err == nil && h.Started.After(pt.Until) {
-			return errStopFetching
-		}
-		for i := 0; err == nil && i < len(h.Names); i++ {
-			err = visit(h.Names[i])
-		}
-		return err
-	})
 }
 
 // fileSizes adds up attachment objects. Several attachments with the same content share one.

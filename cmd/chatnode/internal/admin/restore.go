@@ -86,7 +86,8 @@ func (a *app) restore(cmd *cobra.Command, dest string, f *restoreFlags, acceptLo
 		return err
 	}
 	var o rebuild.Options
-	if !f.dryRun {
+	hasTarget := !f.dryRun || cmd.Flags().Changed("data-dir") // a dry run needs no settings otherwise
+	if hasTarget {
 		if o, err = a.rebuildOptions(cmd); err != nil {
 			return err
 		}
@@ -113,15 +114,23 @@ func (a *app) restore(cmd *cobra.Command, dest string, f *restoreFlags, acceptLo
 	if err != nil {
 		return err
 	}
+	o.LeaveInBucket, o.AcceptLoss = f.leaveInBucket, acceptLoss
 	if f.dryRun {
 		a.noteAll(notes)
-		return a.writePoint(point, losses, f.asJSON, acceptLoss)
+		var need *rebuild.Need
+		if hasTarget {
+			need, notes, err = rebuild.Estimate(cmd.Context(), point, later, o)
+			a.noteAll(notes)
+		}
+		if err != nil {
+			return err
+		}
+		return a.writePoint(point, losses, need, f.asJSON, acceptLoss)
 	}
 	if len(losses) > 0 {
 		a.noteBackup(rebuild.LossWarning)
 	}
 	var shown lossReport
-	o.LeaveInBucket, o.AcceptLoss = f.leaveInBucket, acceptLoss
 	o.ShowLosses = func(losses []rebuild.Loss) error {
 		shown.Losses = append(shown.Losses, losses...)
 		return a.writeLosses(losses, f.asJSON)
@@ -184,7 +193,7 @@ func withIncrements(n int) string {
 }
 
 // writePoint is the dry run. Like the restore, it fails if something is lost without consent.
-func (a *app) writePoint(p *backup.Point, losses []rebuild.Loss, asJSON, acceptLoss bool) error {
+func (a *app) writePoint(p *backup.Point, losses []rebuild.Loss, need *rebuild.Need, asJSON, acceptLoss bool) error {
 	if err := a.writeLosses(losses, asJSON); err != nil {
 		return err
 	}
@@ -202,9 +211,16 @@ func (a *app) writePoint(p *backup.Point, losses []rebuild.Loss, asJSON, acceptL
 		if len(losses) > 0 {
 			out["losses"] = losses
 		}
+		if need != nil {
+			out["need_bytes"], out["needs"] = need.Total(), need
+		}
 		return cli.WriteJSON(a.Stdout, out)
+	}
+	details := filesLine(p.Files)
+	if need != nil {
+		details += fmt.Sprintf("needs %s of free space: %s\n", humanize.Bytes(int64(need.Total())), need)
 	}
 	return a.Printf("backup %s of cluster %s would be restored%s: %s\n%d Raft groups, about %s\n%snothing was written\n",
 		p.Base.Name, p.Base.Cluster, withIncrements(p.Increments), coverage(&rebuild.Report{Started: p.Until, Losses: losses}),
-		p.Groups(), humanize.Bytes(int64(p.Bytes)), filesLine(p.Files))
+		p.Groups(), humanize.Bytes(int64(p.Bytes)), details)
 }
