@@ -113,11 +113,3 @@ func (p *Repository) eachName(ctx context.Context, dir string, parts []Part, vis
 		return len(text), nil
 	}))
 }
-
-func (p *Repository) readNames(ctx context.Context, dir string, parts []Part) (names []string, err error) {
-	err = p.eachName(ctx, dir, parts, func(name string) error {
-		names = append(names, name)
-		return nil
-	})
-	return names, err
-}
