@@ -242,6 +242,7 @@ func (c *fileCopier) reuse(f *rows.File) (lacking uint64, complete bool, err err
 		return lacking, false, nil
 	}
 	for i, id := range ids {
+		c.unstored.remove(id) // another process may have stored it
 		if err := c.reference(id, copies[i]); err != nil {
 			return 0, false, err
 		}
