@@ -351,7 +351,7 @@ func (n *Node) status() shard.NodeStatus {
 		BeforeSend: n.beforeSend.Fingerprint(), Late: n.late.status(), Clock: shard.ClockStatus(n.clock.Status()), Email: n.mailer.Status(),
 		FreeBytes: int64(n.reserve.Free()), DiskFull: n.reserve.Full(), LogBytes: n.stores.Logs.Stats().Bytes, Bucket: n.bucketStatus(),
 		IndexBehindMS: n.search.Behind().Milliseconds(), ScrubOverdueMS: n.scrub.Overdue().Milliseconds(), Backup: n.archives.Continuous(),
-		Health: *n.health.Own(), LateJobs: n.cpu.Late(),
+		Health: *n.health.Own(), LateJobs: n.cpu.Late(), BackupDestinations: n.archives.Destinations(),
 	}
 }
 

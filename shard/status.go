@@ -1,5 +1,7 @@
 package shard
 
+import "time"
+
 // GroupStatus is what a node tells of its replica of a group.
 type GroupStatus struct {
 	Group     GroupID  `json:"group"`
@@ -75,6 +77,8 @@ type NodeStatus struct {
 	ScrubOverdueMS int64         `json:"scrub_overdue_ms,omitempty"` // how far the running scan has exceeded storage.scrub_every
 	Backup         *BackupStatus `json:"backup,omitempty"`           // nil unless a continuous backup has reported since the node started
 
+	BackupDestinations []BackupDestination `json:"backup_destinations,omitempty"`
+
 	Health Health       `json:"health,omitzero"`
 	Bucket BucketStatus `json:"bucket,omitzero"`
 	Late   LateRequests `json:"late,omitzero"`
@@ -90,6 +94,16 @@ type BackupStatus struct {
 	SilentMS      int64 `json:"silent_ms"`       // the age of the report
 	OverdueMS     int64 `json:"overdue_ms"`      // of the next incremental backup
 	FullOverdueMS int64 `json:"full_overdue_ms"` // of the next full backup
+}
+
+// BackupDestination is what the latest verification has found in a backup destination.
+type BackupDestination struct {
+	Name       string    `json:"name"`
+	Reported   time.Time `json:"reported"`
+	Damaged    int       `json:"damaged,omitempty"`    // objects that kept backups need, and that have not been repaired
+	Forked     bool      `json:"forked,omitempty"`     // it has backups of two histories of the cluster
+	Repaired   time.Time `json:"repaired,omitzero"`    // when a backup replaced a damaged object; zero unless that was recently
+	TestFailed time.Time `json:"test_failed,omitzero"` // when the latest restore test failed; zero if it passed
 }
 
 // Divergence is a replica that has stopped because it differs from the others of its Raft group.

@@ -61,8 +61,8 @@ func TestDeployedLinesAreCommands(t *testing.T) {
 			lines++
 		}
 	}
-	if lines != 3 {
-		t.Errorf("the manifests have %d command lines, want those of start, frontend and backup", lines)
+	if lines != 4 {
+		t.Errorf("the manifests have %d command lines, want those of start, frontend, backup and backup verify", lines)
 	}
 }
 
@@ -83,6 +83,15 @@ func TestDeployedSettingsAreValid(t *testing.T) {
 			if err != nil || len(cfg.Cluster.Peers) == 0 || strings.Contains(cfg.Advertise.Client+cfg.Advertise.Peer, "{") {
 				t.Errorf("%s: %v; peers %q, advertised %q", path, err, cfg.Cluster.Peers, cfg.Advertise)
 			}
+		}
+	}
+}
+
+// The sandbox makes the file system read-only, but backups and the restore test, with its damage markers, write to the destination.
+func TestBackupUnitsMayWriteToTheDestination(t *testing.T) {
+	for path, unit := range deployed(t, "systemd/*.service") {
+		if strings.Contains(unit, "${DEST}") && !strings.Contains(unit, "\nReadWritePaths=-/var/backups/chatnode\n") {
+			t.Errorf("%s cannot write to the default destination", path)
 		}
 	}
 }

@@ -179,6 +179,43 @@ groups:
         annotations:
           summary: "No backup has succeeded for 26 hours."
 
+      # The next four alerts ignore a node that has missed the latest report.
+      - alert: ChatnodeBackupDamaged
+        expr: >-
+          max by (job) (chatnode_backup_damaged_objects
+          and chatnode_backup_last_verification_timestamp_seconds + 60 >= on (job) group_left max by (job) (chatnode_backup_last_verification_timestamp_seconds)) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Backups need {{ $value }} damaged objects that have not been repaired."
+
+      - alert: ChatnodeBackupRepaired
+        expr: >-
+          max by (job) (chatnode_backup_repaired_destinations
+          and chatnode_backup_last_verification_timestamp_seconds + 60 >= on (job) group_left max by (job) (chatnode_backup_last_verification_timestamp_seconds)) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A backup has found and repaired damage in its destination."
+
+      - alert: ChatnodeBackupForked
+        expr: >-
+          max by (job) (chatnode_backup_forked_destinations
+          and chatnode_backup_last_verification_timestamp_seconds + 60 >= on (job) group_left max by (job) (chatnode_backup_last_verification_timestamp_seconds)) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A backup destination has backups of two histories of the cluster."
+
+      - alert: ChatnodeBackupTestFailed
+        expr: >-
+          max by (job) (chatnode_backup_failed_tests
+          and chatnode_backup_last_verification_timestamp_seconds + 60 >= on (job) group_left max by (job) (chatnode_backup_last_verification_timestamp_seconds)) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The latest restore test of the backups has failed."
+
       - alert: ChatnodeErasureAtRisk
         expr: >-
           chatnode_erasures_oldest_seconds > 0.875 * chatnode_erase_within_seconds

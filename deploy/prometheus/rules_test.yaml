@@ -377,6 +377,78 @@ tests:
           - exp_labels: {job: chat, severity: warning}
             exp_annotations: {summary: "No backup has succeeded for 26 hours."}
 
+  - name: BackupDamaged # n2 is down while the next backup reports that all is well
+    interval: 1m
+    input_series:
+      - {series: 'chatnode_backup_damaged_objects{job="chat",instance="n1"}', values: 2x10 0x10}
+      - {series: 'chatnode_backup_damaged_objects{job="chat",instance="n2"}', values: 2x21}
+      - {series: 'chatnode_backup_damaged_objects{job="chat",instance="new"}', values: 0x21}
+      - {series: 'chatnode_backup_last_verification_timestamp_seconds{job="chat",instance="n1"}', values: 1000x10 9000x10}
+      - {series: 'chatnode_backup_last_verification_timestamp_seconds{job="chat",instance="n2"}', values: 1001x21}
+      - {series: 'chatnode_backup_last_verification_timestamp_seconds{job="chat",instance="new"}', values: 0x21}
+    alert_rule_test:
+      - {alertname: ChatnodeBackupDamaged, eval_time: 4m}
+      - alertname: ChatnodeBackupDamaged
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {job: chat, severity: warning}
+            exp_annotations: {summary: "Backups need 2 damaged objects that have not been repaired."}
+      - {alertname: ChatnodeBackupDamaged, eval_time: 12m}
+
+  - name: BackupRepaired # n2 is down while the next backup reports that all is well
+    interval: 1m
+    input_series:
+      - {series: 'chatnode_backup_repaired_destinations{job="chat",instance="n1"}', values: 2x10 0x10}
+      - {series: 'chatnode_backup_repaired_destinations{job="chat",instance="n2"}', values: 2x21}
+      - {series: 'chatnode_backup_repaired_destinations{job="chat",instance="new"}', values: 0x21}
+      - {series: 'chatnode_backup_last_verification_timestamp_seconds{job="chat",instance="n1"}', values: 1000x10 9000x10}
+      - {series: 'chatnode_backup_last_verification_timestamp_seconds{job="chat",instance="n2"}', values: 1001x21}
+      - {series: 'chatnode_backup_last_verification_timestamp_seconds{job="chat",instance="new"}', values: 0x21}
+    alert_rule_test:
+      - {alertname: ChatnodeBackupRepaired, eval_time: 4m}
+      - alertname: ChatnodeBackupRepaired
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {job: chat, severity: warning}
+            exp_annotations: {summary: "A backup has found and repaired damage in its destination."}
+      - {alertname: ChatnodeBackupRepaired, eval_time: 12m}
+
+  - name: BackupForked # n2 is down while the next backup reports that all is well
+    interval: 1m
+    input_series:
+      - {series: 'chatnode_backup_forked_destinations{job="chat",instance="n1"}', values: 2x10 0x10}
+      - {series: 'chatnode_backup_forked_destinations{job="chat",instance="n2"}', values: 2x21}
+      - {series: 'chatnode_backup_forked_destinations{job="chat",instance="new"}', values: 0x21}
+      - {series: 'chatnode_backup_last_verification_timestamp_seconds{job="chat",instance="n1"}', values: 1000x10 9000x10}
+      - {series: 'chatnode_backup_last_verification_timestamp_seconds{job="chat",instance="n2"}', values: 1001x21}
+      - {series: 'chatnode_backup_last_verification_timestamp_seconds{job="chat",instance="new"}', values: 0x21}
+    alert_rule_test:
+      - {alertname: ChatnodeBackupForked, eval_time: 4m}
+      - alertname: ChatnodeBackupForked
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {job: chat, severity: warning}
+            exp_annotations: {summary: "A backup destination has backups of two histories of the cluster."}
+      - {alertname: ChatnodeBackupForked, eval_time: 12m}
+
+  - name: BackupTestFailed # n2 is down while the next backup reports that all is well
+    interval: 1m
+    input_series:
+      - {series: 'chatnode_backup_failed_tests{job="chat",instance="n1"}', values: 2x10 0x10}
+      - {series: 'chatnode_backup_failed_tests{job="chat",instance="n2"}', values: 2x21}
+      - {series: 'chatnode_backup_failed_tests{job="chat",instance="new"}', values: 0x21}
+      - {series: 'chatnode_backup_last_verification_timestamp_seconds{job="chat",instance="n1"}', values: 1000x10 9000x10}
+      - {series: 'chatnode_backup_last_verification_timestamp_seconds{job="chat",instance="n2"}', values: 1001x21}
+      - {series: 'chatnode_backup_last_verification_timestamp_seconds{job="chat",instance="new"}', values: 0x21}
+    alert_rule_test:
+      - {alertname: ChatnodeBackupTestFailed, eval_time: 4m}
+      - alertname: ChatnodeBackupTestFailed
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {job: chat, severity: warning}
+            exp_annotations: {summary: "The latest restore test of the backups has failed."}
+      - {alertname: ChatnodeBackupTestFailed, eval_time: 12m}
+
   - name: ErasureAtRisk
     interval: 1m
     input_series:

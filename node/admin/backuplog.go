@@ -100,6 +100,10 @@ func (a *Archives) collect(ctx context.Context, ask tail.Ask) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	// The position is linearizable, so it covers every entry that a backup has read from this history.
+	if position < ask.After && c.Router.Level() >= fsm.Level6 {
+		return nil, raftgroup.ErrForked
+	}
 	if position == ask.After && (ask.TermNS == nil || c.Router.Level() < fsm.Level6) { // older nodes keep no history to compare
 		return (&tail.Segment{Group: ask.Group, After: ask.After, Last: ask.After, Term: ask.Term, Current: true}).Encode(), nil
 	}

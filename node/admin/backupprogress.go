@@ -35,6 +35,8 @@ type Backups struct {
 	Saved     time.Time                    `json:"saved,omitzero"` // all writes acknowledged before this time are in a backup
 	Full      time.Time                    `json:"full,omitzero"`  // like Saved, but for full backups only
 	Following map[string]raftgroup.Archive `json:"following,omitempty"`
+
+	Destinations []shard.BackupDestination `json:"destinations,omitempty"` // replaced, but never modified
 }
 
 // Archives supports continuous backups: it serves Raft log segments, delays log truncation until the segments are
@@ -99,6 +101,9 @@ func decodeProgress(text []byte) (p tail.Progress, err error) {
 	if err := json.Unmarshal(text, &p); err != nil || len(p.Archive) > archiveNameBytesMax || len(p.Indexes) > shard.GroupsMax || p.AgeMS < 0 || p.AgeMS > 1<<40 {
 		return p, chat.E("backup", chat.Invalid, "invalid backup progress report: use chatnode backup to call this endpoint", err)
 	}
+	if f := p.Findings; f != nil && (len(f.Destination) > tail.DestinationBytesMax || f.Damaged < 0) {
+		return p, chat.E("backup", chat.Invalid, "invalid findings in a backup progress report: use chatnode backup to call this endpoint", nil)
+	}
 	return p, nil
 }
 
@@ -136,6 +141,9 @@ func (b Backups) with(p tail.Progress, now, expiry time.Time) Backups {
 	}
 	if p.Saved && p.Full {
 		advance(&b.Full)
+	}
+	if p.Findings != nil {
+		b.Destinations = withFindings(b.Destinations, p.Findings, now)
 	}
 	following := map[string]raftgroup.Archive{}
 	maps.Copy(following, b.Following)

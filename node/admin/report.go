@@ -182,6 +182,7 @@ func merge(m *shard.Map, from shard.NodeID, wanted int, answers map[shard.NodeID
 		}
 	}
 	out.addLateJobs(answers)
+	out.addBackupFindings(answers)
 	out.addClocks(answers)
 	out.compareSecrets()
 	out.compareBeforeSend()

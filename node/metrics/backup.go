@@ -7,6 +7,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/chatnode/chatnode/node/admin"
+	"github.com/chatnode/chatnode/shard"
 )
 
 // RegisterBackups registers the metrics for the backup progress reported to this node.
@@ -23,8 +24,43 @@ func (m Registry) RegisterBackups(archives *admin.Archives) {
 	m.Gauge("chatnode_backup_last_full_timestamp_seconds",
 		"Unix time at which the last successful full backup started. The value is 0 if this node knows of no full backup, so use the maximum over all nodes.",
 		func() float64 { return seconds(archives.Backups().Full) })
+	m.registerBackupFindings(archives)
 	m.MustRegister(archivedIndexes{archives, prometheus.NewDesc(
 		"chatnode_backup_archived_index", "Index of the last Raft log entry that a running continuous backup has stored, per Raft group.", []string{"group"}, nil)})
+}
+
+// registerBackupFindings registers the metrics for what verifications have found, over all backup destinations.
+func (m Registry) registerBackupFindings(archives *admin.Archives) {
+	count := func(matches func(shard.BackupDestination) bool) func() float64 {
+		return func() (n float64) {
+			for _, d := range archives.Destinations() {
+				if matches(d) {
+					n++
+				}
+			}
+			return n
+		}
+	}
+	m.Gauge("chatnode_backup_repaired_destinations", "Backup destinations in which a backup has replaced a damaged object in the last 26 hours.",
+		count(func(d shard.BackupDestination) bool { return !d.Repaired.IsZero() }))
+	m.Gauge("chatnode_backup_forked_destinations", "Backup destinations that have backups of two histories of the cluster, such as those of a clone.",
+		count(func(d shard.BackupDestination) bool { return d.Forked }))
+	m.Gauge("chatnode_backup_failed_tests", "Backup destinations whose latest chatnode backup verify --report failed for another reason than damage or a fork.",
+		count(func(d shard.BackupDestination) bool { return !d.TestFailed.IsZero() }))
+	m.Gauge("chatnode_backup_damaged_objects", "Missing, corrupt or archived objects that kept backups need, and that no backup has repaired.", func() (n float64) {
+		for _, d := range archives.Destinations() {
+			n += float64(d.Damaged)
+		}
+		return n
+	})
+	m.Gauge("chatnode_backup_last_verification_timestamp_seconds",
+		"Unix time of the latest report about the state of a backup destination, or 0 after eight days without one. The node with the greatest value is up to date.",
+		func() float64 {
+			if latest := archives.Destinations(); len(latest) > 0 {
+				return float64(latest[0].Reported.Unix())
+			}
+			return 0
+		})
 }
 
 type archivedIndexes struct {

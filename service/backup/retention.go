@@ -140,7 +140,8 @@ func (r *retainer) files(ctx context.Context, want s3.Retention) (*FileLock, err
 		return nil, err
 	}
 	days := int(want.Until.Sub(marker.modified).Round(day) / day)
-	lock := &FileLock{Listed: marker.modified, Until: want.Until.Add(fileRetentionMargin), StepDays: min(max(days, 1), retentionStepMax)}
+	listed := marker.modified.Add(-retentionMargin) // a large object appears long after the time that it gets
+	lock := &FileLock{Listed: listed, Until: want.Until.Add(fileRetentionMargin), StepDays: min(max(days, 1), retentionStepMax)}
 	var previous *FileLock
 	for _, f := range r.earlier.described() {
 		if f.FileLock != nil && f.FileLock.StepDays == lock.StepDays {

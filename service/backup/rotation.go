@@ -6,6 +6,7 @@ import (
 	"hash/crc32"
 	"math"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/chatnode/chatnode/internal/humanize"
@@ -168,7 +169,7 @@ func (p *Repository) identity() string {
 			name = absolute
 		}
 	}
-	return name[:min(len(name), tail.DestinationBytesMax)]
+	return strings.ToValidUTF8(name[:min(len(name), tail.DestinationBytesMax)], "")
 }
 
 // ReportVerification sends the result of [Repository.Verify] to the nodes. The argument `failed` is true if the verification or a test

@@ -73,8 +73,10 @@ type Mark struct {
 
 var (
 	errLogCut = chat.E("read log", chat.Expired, "the requested entries have been truncated from the Raft log", nil)
-	errForked = chat.E("read log", chat.Conflict, "the backup contains Raft log entries that this cluster does not have, "+
-		"so a data directory must have been rolled back: use a new backup destination", nil)
+
+	// ErrForked rejects the position of a backup that belongs to another history.
+	ErrForked = chat.E("read log", chat.Conflict, "the backup contains Raft log entries that this cluster does not have, "+
+		"so a data directory must have been rolled back or cloned: use a new backup destination, or take a full backup if this cluster is the real one", nil)
 )
 
 // ReadLog calls the function `visit` for each batch that the local replica of g has applied after the given entry. It
@@ -96,7 +98,7 @@ func (h *Host) ReadLog(g shard.GroupID, after Mark, visit func(at Mark, batch []
 	applied, term := gr.machine.state.Applied()
 	known := gr.logs.history.get()
 	if known.excludes(after) {
-		return after, false, errForked
+		return after, false, ErrForked
 	}
 	after.TermNS = known.startOf(after.Term)
 	if all = applied <= after.Index; all || visit == nil {
@@ -108,7 +110,7 @@ func (h *Host) ReadLog(g shard.GroupID, after Mark, visit func(at Mark, batch []
 		return after, false, errLogCut
 	}
 	if e, err := read(after.Index); err == nil && e.Term != after.Term {
-		return after, false, errForked
+		return after, false, ErrForked
 	}
 	last = after
 	for more := true; more && last.Index < applied; {

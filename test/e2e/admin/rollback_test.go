@@ -50,10 +50,18 @@ func TestBackupNoticesTwoLeadersInOneTerm(t *testing.T) {
 	full := c.Backup(t)
 
 	restart(image, n.Dir)
-	for range 3 { // a node that is behind the backup only makes it wait
+	for range 3 { // the node is then ahead of the backup
 		send()
 	}
 	run("rolled back", "backup", followed, "--incremental")
 	run("rolled back", "backup", full, "--incremental")
 	run("", "backup", common, "--incremental")
+
+	restart(image, n.Dir) // now behind the backup
+	run("rolled back", "backup", common, "--incremental")
+	run("", "backup", common)
+	run("", "backup", common, "--incremental")
+	if out, _, _ := clustertest.Run(t, "status", "--addr", n.URL(), "--auth-secret-file", c.SecretFile()); !strings.Contains(out, "two histories") {
+		t.Errorf("the status does not mention the fork:\n%s", out)
+	}
 }
