@@ -31,7 +31,8 @@ func TestStatusFollowsFindingsAboutBackups(t *testing.T) {
 		{7 * day, nil, "two histories"},
 		{2 * day, nil, ""},
 	} {
-		if now = now.Add(step.after); step.report != nil {
+		now = now.Add(step.after)
+		if step.report != nil {
 			a = withFindings(a, step.report, now)
 		}
 		if i == 0 {

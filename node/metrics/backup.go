@@ -47,7 +47,7 @@ func (m Registry) registerBackupFindings(archives *admin.Archives) {
 		count(func(d shard.BackupDestination) bool { return d.Forked }))
 	m.Gauge("chatnode_backup_failed_tests", "Backup destinations whose latest chatnode backup verify --report failed for another reason than damage or a fork.",
 		count(func(d shard.BackupDestination) bool { return !d.TestFailed.IsZero() }))
-	m.Gauge("chatnode_backup_damaged_objects", "Missing, corrupt or archived objects that kept backups need, and that no backup has repaired.", func() (n float64) {
+	m.Gauge("chatnode_backup_damaged_objects", "Missing, corrupt or archived objects that backups need, and that have not been repaired.", func() (n float64) {
 		for _, d := range archives.Destinations() {
 			n += float64(d.Damaged)
 		}

@@ -4,7 +4,7 @@
 //
 // Invariants:
 //
-//	B1  A full backup exists once its manifest does. The manifest is written last, so an interrupted backup has none.
+//	B1  A full backup exists once its manifest does. Only its copy is written later, so an interrupted backup has none.
 //	    An incremental backup is a single object, written after everything that it references.
 //	B2  A backup never overwrites another backup. A failed run removes what it created, except for attachments and
 //	    tables, which the next run reuses.

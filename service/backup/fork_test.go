@@ -72,7 +72,8 @@ func TestCloneIsReportedAndDoesNotLockProductionOut(t *testing.T) {
 
 	check(t, s.removeBelow(t.Context(), forked.dir()))
 	must(s.Take(t.Context(), production))
-	if s.wantIntact(); s.lastFindings().Forked {
+	s.wantIntact()
+	if s.lastFindings().Forked {
 		t.Error("the fork is reported after the clone's backup has been removed")
 	}
 }

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"syscall"
+
+	"github.com/chatnode/chatnode/internal/s3"
 )
 
 const (
@@ -26,7 +28,8 @@ type findings struct {
 	out        Verified
 	corrupt    map[string]bool // the damaged objects that look intact in a listing
 	forks      forkSearch
-	unreadable []error // errors that say nothing about the object, such as a denied request
+	unreadable []error  // errors that say nothing about the object, such as a denied request
+	refused    []string // names of the objects whose error is a denied request
 	repaired   int
 
 	changedMarkers bool
@@ -37,7 +40,8 @@ func (f *findings) found(err error) error {
 	if !isCorruption(err) {
 		return err
 	}
-	if f.out.Damaged++; len(f.out.Faults) < faultsMax {
+	f.out.Damaged++
+	if len(f.out.Faults) < faultsMax {
 		f.out.Faults = append(f.out.Faults, err.Error())
 	}
 	return nil
@@ -119,13 +123,40 @@ func (v *verifier) run(ctx context.Context, concurrency int, checks []objectChec
 		case isCorruption(err):
 			return v.record(ctx, c.want.name, needsMarker, err)
 		case err != nil:
+			if errors.Is(err, s3.ErrRejected) || errors.Is(err, os.ErrPermission) {
+				v.refused = append(v.refused, c.want.name)
+			}
 			return v.unread(err)
-		case c.marker != nil:
-			v.changedMarkers = true
-			_ = v.objects.remove(ctx, c.marker.name) // some buckets forbid deletion
+		default:
+			v.readable[topDirOf(c.want.name)] = true
+			v.unmark(ctx, c.marker)
 		}
 		return nil
 	})
+}
+
+func (v *verifier) unmark(ctx context.Context, marker *object) {
+	if marker != nil {
+		v.changedMarkers = true
+		_ = v.objects.remove(ctx, marker.name) // some buckets forbid deletion
+	}
+}
+
+func topDirOf(name string) string {
+	dir, _, _ := strings.Cut(name, "/")
+	return dir
+}
+
+// recordRefused counts an object that may not be read as damaged if others of its kind may, because the credentials are then not the cause.
+// It gets no marker, because it is probably intact.
+func (v *verifier) recordRefused(context.Context) error {
+	for _, name := range v.refused {
+		if v.readable[topDirOf(name)] {
+			v.corrupt[name] = true
+			_ = v.found(damagef(name, "cannot be read: check its permissions and its encryption key"))
+		}
+	}
+	return nil
 }
 
 // examine returns the damage of an object, and whether it needs a new marker to make that known. It is safe for concurrent use.
@@ -209,7 +240,7 @@ func (v *verifier) removeStaleMarkers(ctx context.Context) error {
 			return v.unread(err)
 		}
 		if o == nil || marker.modified.Before(o.modified) {
-			_ = v.objects.remove(ctx, marker.name) // some buckets forbid deletion
+			v.unmark(ctx, &marker)
 		}
 	}
 	return nil

@@ -127,11 +127,13 @@ func TestRetentionOfAttachmentsIsExtendedInSteps(t *testing.T) {
 			if !previous.covers(o, lock.Until) {
 				extended++
 			}
-			if o.modified = previous.Listed; previous.covers(o, lock.Until) {
+			o.modified = previous.Listed
+			if previous.covers(o, lock.Until) {
 				t.Fatal("an attachment that was stored again counts as locked")
 			}
 		}
-		if total += extended; extended > 256/stepDays+2 {
+		total += extended
+		if extended > 256/stepDays+2 {
 			t.Errorf("on day %d, %d prefixes are extended", d, extended)
 		}
 	}

@@ -116,13 +116,15 @@ func TestBackupFindsDamageInEveryKindOfObject(t *testing.T) {
 					t.Errorf("the backup reports %+v, want %+v; its notes are %q", got, want, notes)
 				}
 				s.full()
-				if want.Repaired = 0; s.lastFindings() != want {
+				want.Repaired = 0
+				if s.lastFindings() != want {
 					t.Errorf("the second backup reports %+v, want %+v", s.lastFindings(), want)
 				}
 				if !tt.repairable {
 					s.expireBackups()
 					must(s.Prune(t.Context(), time.Minute))
-					if s.full(); s.lastFindings().Damaged > 0 {
+					s.full()
+					if s.lastFindings().Damaged > 0 {
 						t.Errorf("after pruning, the backup reports %+v", s.lastFindings())
 					}
 				}
@@ -193,6 +195,17 @@ func TestBackupSucceedsIfItCannotVerify(t *testing.T) {
 		if !strings.Contains(notes, "warning: cannot") || s.lastFindings().Damaged > 0 {
 			t.Errorf("%s: the backup reports %+v, with the notes %q", prefix, s.lastFindings(), notes)
 		}
+	}
+}
+
+// One attachment may not be read, for example because its key in the bucket's key management has been deleted.
+func TestOneUnreadableObjectIsDamage(t *testing.T) {
+	t.Parallel()
+	s := withEverything(t, t.TempDir(), verifying(Options{}, new(string)))
+	s.objects = unreadable{s.objects, s.firstObject(filesDir, previewSuffix)}
+	s.full()
+	if s.lastFindings().Damaged != 1 || s.lastFindings().Repaired > 0 {
+		t.Errorf("the backup reports %+v", s.lastFindings())
 	}
 }
 
@@ -294,7 +307,8 @@ func TestManifestsReplaceTheConfiguration(t *testing.T) {
 		path := filepath.Join(s.dest, configFile)
 		intact := string(must(os.ReadFile(path)))
 		for _, content := range []string{"", intact[:9], strings.Replace(intact, "c-1", "c-3", 1)} {
-			if check(t, os.Remove(path)); content != "" {
+			check(t, os.Remove(path))
+			if content != "" {
 				check(t, os.WriteFile(path, []byte(content), 0o600))
 			}
 			notes := ""

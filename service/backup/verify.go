@@ -2,6 +2,7 @@ package backup
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"time"
 
@@ -76,6 +77,7 @@ func (p *Repository) verify(ctx context.Context) (Verified, error) {
 type scanOptions struct {
 	share    share           // the objects to read, in addition to those that are marked or that a listing shows to be damaged
 	suspects map[string]bool // further objects to read
+	readable map[string]bool // the top-level directories in which an object has been read; may be nil
 
 	decode   bool // also decrypt and decode the objects, instead of verifying only their checksums
 	inBackup bool // repair manifests, and continue after an object that cannot be read
@@ -99,8 +101,9 @@ func (p *Repository) scan(ctx context.Context, c *Catalog, o scanOptions) (*veri
 	v := &verifier{Repository: p, Catalog: c, scanOptions: o, files: p.temp.newIndex()}
 	defer v.files.close()
 	v.out = Verified{Increments: len(c.Increments), Interrupted: []string{}, Faults: []string{}}
-	v.corrupt = map[string]bool{}
-	for _, step := range []func(context.Context) error{v.tables, v.fulls, v.increments, v.attachments, v.removeStaleMarkers} {
+	v.corrupt, v.readable = map[string]bool{}, map[string]bool{}
+	maps.Copy(v.readable, o.readable)
+	for _, step := range []func(context.Context) error{v.tables, v.fulls, v.increments, v.attachments, v.recordRefused, v.removeStaleMarkers} {
 		if err := step(ctx); err != nil {
 			return nil, err
 		}
@@ -126,7 +129,7 @@ func (v *verifier) rescan(ctx context.Context) (*verifier, error) {
 	if err != nil {
 		return nil, err
 	}
-	return v.scan(ctx, c, scanOptions{suspects: v.corrupt, decode: v.decode, inBackup: v.inBackup})
+	return v.scan(ctx, c, scanOptions{suspects: v.corrupt, readable: v.readable, decode: v.decode, inBackup: v.inBackup})
 }
 
 // structure verifies the parts of a repository that belong to no single backup: the configuration file and, in a tar file, the archive
@@ -281,7 +284,8 @@ func (v *verifier) afterReading(ctx context.Context, parts []objectCheck, result
 		return v.unread(result)
 	}
 	for i := range parts {
-		if parts[i].suspect = result != nil; result == nil {
+		parts[i].suspect = result != nil
+		if result == nil {
 			parts[i].read = func(context.Context, object) error { return nil }
 		}
 	}
