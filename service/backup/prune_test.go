@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/s3/s3test"
 	"github.com/chatnode/chatnode/shard"
 )
 
@@ -205,16 +206,27 @@ func TestPruneWithOneDamagedObject(t *testing.T) {
 // The backup that would cover the beginning of the retention period is broken, so a restore needs the one before it and its increments.
 func TestBrokenBackupDoesNotCoverTheWindow(t *testing.T) {
 	t.Parallel()
-	s := newScene(t, 1, t.TempDir(), Options{Layout: LayoutRows})
-	var fulls []*Full
-	for range 4 {
-		s.pass(time.Hour)
-		fulls = append(fulls, s.full())
-		s.talk("hello")
-		s.increment()
-	}
-	check(t, s.objects.remove(t.Context(), fulls[2].dir()+fulls[2].Groups[0].Parts[0].Name))
-	if got := must(s.Prune(t.Context(), 30*time.Minute)); got.Backups != 1 || got.Increments != 1 {
-		t.Errorf("pruning removed %+v, want only the first backup and its increment", got)
+	for kind, spoil := range map[string]func(s *scene, server *s3test.Server, name string){
+		"missing":  func(s *scene, _ *s3test.Server, name string) { check(s.t, s.objects.remove(s.t.Context(), name)) },
+		"marked":   func(s *scene, _ *s3test.Server, name string) { check(s.t, s.put(s.t.Context(), markerOf(name), nil)) },
+		"archived": func(_ *scene, server *s3test.Server, name string) { server.Archive("b/"+name, s3test.DeepArchive) },
+	} {
+		for firstBroken, wantRemoved := range []int{0, 0, 1} {
+			server := s3test.Start(t)
+			s := newScene(t, 1, server.Address("b"), Options{Layout: LayoutRows})
+			var fulls []*Full
+			for range 4 {
+				s.pass(time.Hour)
+				fulls = append(fulls, s.full())
+				s.talk("hello")
+				s.increment()
+			}
+			for _, f := range fulls[firstBroken:3] {
+				spoil(s, server, f.dir()+f.Groups[0].Parts[0].Name)
+			}
+			if got := must(s.Prune(t.Context(), 30*time.Minute)); got.Backups != wantRemoved || got.Increments != wantRemoved {
+				t.Errorf("with objects %s from backup %d on, pruning removed %+v, want %d of each", kind, firstBroken, got, wantRemoved)
+			}
+		}
 	}
 }
