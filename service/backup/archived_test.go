@@ -33,7 +33,7 @@ func TestArchivedObjectIsToldFromCorruptOne(t *testing.T) {
 			_, err := p.get(ctx, "d/o", 0, 1)
 			damage, _ := damageIn(err)
 			named := isArchived(err) && damage.object == "d/o" && strings.Contains(err.Error(), c.class)
-			if unreadable && !named || !unreadable && err != nil {
+			if (err != nil) != unreadable || named != unreadable {
 				t.Errorf("%+v: reading returns %v", c, err)
 			}
 		}

@@ -4,6 +4,8 @@ import (
 	"context"
 	"crypto/rand"
 	"time"
+
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 // Three clocks meet in a repository, and they may differ by any amount: that of the cluster dates the backups, that of the destination
@@ -15,8 +17,14 @@ const clockTolerance = time.Minute
 // destinationTime returns the current time of the destination's clock, which it reads from a temporary object. It returns the zero time if
 // that fails, so that every object seems recent.
 func (p *Repository) destinationTime(ctx context.Context) time.Time {
-	name := logDir + "clock-" + rand.Text() + draftSuffix // if it is left over, every release prunes it like the draft of an increment
-	if p.put(ctx, name, nil) != nil {
+	base := "clock-" + rand.Text() + draftSuffix
+	name := logDir + base // if it is left over, every release prunes it like the draft of an increment
+	err := p.put(ctx, name, nil)
+	if store.IsNoSpace(err) { // a full disk may still take an empty file in a directory that exists
+		name = fullDir + base
+		err = p.put(ctx, name, nil)
+	}
+	if err != nil {
 		return time.Time{}
 	}
 	defer p.objects.remove(ctx, name) //nolint:errcheck // see above

@@ -81,7 +81,9 @@ func (r *pruner) run(ctx context.Context, l repoConfig, keep time.Duration) erro
 	if r.Catalog, err = r.catalog(ctx, l); err != nil {
 		return err
 	}
-	r.destinationNow = latest(r.destinationNow, r.latestWrite()) // a full destination cannot tell its time, but must be pruned
+	if r.destinationNow.IsZero() { // a destination that accepts no more objects must still be pruned
+		r.destinationNow = r.latestWrite()
+	}
 	if keep > 0 {
 		if err := r.removeBackups(ctx, keep); err != nil {
 			return err
@@ -91,7 +93,8 @@ func (r *pruner) run(ctx context.Context, l repoConfig, keep time.Duration) erro
 	if err == nil && r.damage != nil {
 		err = r.unlessPruned(ctx, r.damage)
 	}
-	return cmp.Or(r.removeMarkers(ctx), err)
+	errMarkers := r.removeMarkers(ctx) // neither a running backup nor damage prevents this
+	return cmp.Or(err, errMarkers)
 }
 
 // removeUnreferenced removes each kind of shared object, provided that all references to that kind are known.

@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -46,6 +47,33 @@ func TestPruneMeasuresAgeWithTheDestinationsClock(t *testing.T) {
 				t.Errorf("with a clock that is %s, pruning left an abandoned %s: %v", clock, kind, err)
 			}
 		}
+	}
+}
+
+// The destination's clock was ahead during the last backup, or the destination is too full to tell its time.
+func TestPruneWithADestinationInTrouble(t *testing.T) {
+	t.Parallel()
+	s := newScene(t, 1, t.TempDir(), Options{})
+	s.full()
+	s.age("", -decades)
+	running := leftovers["full backup"]
+	check(t, s.put(t.Context(), running, nil))
+	if _, err := s.Prune(t.Context(), time.Hour); !s.exists(running) {
+		t.Errorf("pruning removed a running backup: %v", err)
+	}
+
+	s = newScene(t, 1, t.TempDir(), Options{Layout: LayoutRows})
+	s.full()
+	s.full()
+	s.pass(time.Hour)
+	s.objects = hooked{s.objects, func(op, _ string) error {
+		if op == "create" {
+			return syscall.ENOSPC
+		}
+		return nil
+	}}
+	if got := must(s.Prune(t.Context(), time.Minute)); got.Backups != 1 {
+		t.Errorf("on a full disk, pruning removed %+v, want one backup", got)
 	}
 }
 

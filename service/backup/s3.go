@@ -216,7 +216,7 @@ func (b *s3Backend) walk(ctx context.Context, prefix string, visit func(object) 
 			return stopped
 		})
 		if stopped != nil {
-			return nil
+			return nil //nolint:nilerr // it is returned below
 		}
 		return err
 	})
