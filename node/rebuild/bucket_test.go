@@ -2,11 +2,8 @@ package rebuild
 
 import (
 	"bytes"
-	"context"
 	"crypto/sha256"
 	"fmt"
-	"io"
-	"io/fs"
 	"maps"
 	"net/http"
 	"os"
@@ -22,6 +19,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/internal/s3/s3test"
+	"github.com/chatnode/chatnode/service/backup"
 	"github.com/chatnode/chatnode/service/files"
 	"github.com/chatnode/chatnode/service/files/offload"
 )
@@ -173,17 +171,20 @@ func TestRestoreIntoBucket(t *testing.T) {
 	}
 }
 
-// A backup without attachments is restored with --leave-in-bucket, but the bucket is empty or cannot be asked.
+// A backup without attachments is restored with --leave-in-bucket, but the bucket is new, has lost its attachments, or cannot be asked.
 func TestLeavingAttachmentsInALostBucket(t *testing.T) {
 	m := newMedia(t)
+	var err error
+	m.place, err = backup.Open(t.TempDir(), backup.Options{WithoutFiles: true})
+	check(t, err)
+	defer m.place.Close()
+	m.increment()
+	o := Options{DataDir: t.TempDir(), OpenBucket: m.opener("p"), LeaveInBucket: true}
+	if _, err := m.restore(o); err == nil || !strings.Contains(err.Error(), "names the old bucket") {
+		t.Errorf("with a new bucket, the error is %v", err)
+	}
 	m.prepare("c-1")
-	point, err := m.place.Point(t.Context(), time.Time{})
-	check(t, err)
-	src, err := FromBackup(point)
-	check(t, err)
-	o := Options{DataDir: t.TempDir(), Node: "r1", Log: "segment", OpenBucket: m.opener("p"), LeaveInBucket: true}
-	r, err := Build(t.Context(), withoutFiles{src}, o)
-	if err != nil || r.FilesInBucket != 0 || r.Files.Missing != 3 {
+	if r, err := m.restore(o); err != nil || r.FilesInBucket != 0 || r.Files.Missing != 3 {
 		t.Errorf("got %+v, %v, want 3 missing attachments", r.FileReport, err)
 	}
 	m.s3.Intercept(func(w http.ResponseWriter, _ *http.Request) bool {
@@ -191,15 +192,9 @@ func TestLeavingAttachmentsInALostBucket(t *testing.T) {
 		return true
 	})
 	o.DataDir = t.TempDir()
-	if _, err := Build(t.Context(), src, o); err == nil || !strings.Contains(err.Error(), "InvalidAccessKeyId") {
+	if _, err := m.restore(o); err == nil || !strings.Contains(err.Error(), "InvalidAccessKeyId") {
 		t.Errorf("with wrong credentials, the error is %v", err)
 	}
-}
-
-type withoutFiles struct{ Source }
-
-func (withoutFiles) OpenFile(context.Context, files.Copy) (io.ReadCloser, error) {
-	return nil, fs.ErrNotExist
 }
 
 // A restore into one directory fails, because the bucket rejects one of the attachments. It empties a prefix that it found empty, and no other.
@@ -271,5 +266,19 @@ func TestResumedRestoreIntoBucket(t *testing.T) {
 		if got := m.places(dir); got != "node bucket bucket" {
 			t.Errorf("a replica has the attachments on %q", got)
 		}
+	}
+}
+
+// A restore into a new bucket is canceled just before its end.
+func TestCanceledRestoreEmptiesTheBucket(t *testing.T) {
+	m := newMedia(t)
+	w := &waiting{t: t, dirs: map[string]string{"a:1": t.TempDir(), "b:1": t.TempDir()}, capacity: 1 << 30}
+	w.configure = func(_ string, o *Options) { o.OpenBucket = m.opener("p") }
+	if out, _ := w.wantCluster(Spec{Dest: m.place.String()}); out.FilesToBucket != 2 {
+		t.Fatalf("%d attachments were restored into the bucket", out.FilesToBucket)
+	}
+	last, _ := w.run(Spec{Cancel: true})
+	if left := len(m.s3.Objects(t)); last.Canceled == nil || left > 0 {
+		t.Errorf("the failure is %+v, and %d objects are left", last.Failure, left)
 	}
 }

@@ -50,6 +50,9 @@ func (o FileOptions) changesRows() bool {
 	return !trustsBucket && !o.KeepRows
 }
 
+// mayHaveWrongBucket reports whether a restore is to leave attachments under a prefix that no cluster owns, such as a new or mistyped one.
+func (o FileOptions) mayHaveWrongBucket() bool { return o.LeaveInBucket && o.FillBucket && !o.KeepRows }
+
 // FileReport counts the restored attachments.
 type FileReport struct {
 	Files         backup.FileCount `json:"files"`
@@ -124,7 +127,8 @@ func nextFiles(state *store.GroupState, after rows.FileKey) (list []rows.File, e
 }
 
 // restoreFile restores an attachment and its preview, and sets f.Where. A missing or corrupt file is only counted, so that it does not prevent
-// the rest of the restore. The result `damage` is set if a backup has stored the attachment, but cannot supply it.
+// the rest of the restore. The result `damage` is set if a backup has stored the attachment but cannot supply it, or if it was to be left in
+// a bucket that may be the wrong one.
 func (b *builder) restoreFile(ctx context.Context, f *rows.File, o FileOptions, report *FileReport) (damage, _ error) {
 	for _, c := range backup.CopiesOf(f) {
 		var err error
@@ -144,11 +148,15 @@ func (b *builder) restoreFile(ctx context.Context, f *rows.File, o FileOptions, 
 			report.LostFiles = append(report.LostFiles, LostFile{Conv: f.Conv, Seq: f.Seq})
 			if b.point != nil && !errors.Is(err, fs.ErrNotExist) {
 				damage = err
+			} else if b.point != nil && f.Where == rows.InBucket && o.mayHaveWrongBucket() {
+				damage = errNotInBucket
 			}
 		}
 	}
 	return damage, nil
 }
+
+var errNotInBucket = errors.New("it lacks attachments that are not in the S3 bucket either: check that files.s3 names the old bucket")
 
 // isLost reports whether an error means that the source has no intact copy of a file.
 func isLost(err error) bool {

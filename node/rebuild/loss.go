@@ -2,6 +2,7 @@ package rebuild
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -44,7 +45,7 @@ type Loss struct {
 func withLostFile(l *Loss, g shard.GroupID, f *rows.File, damage error) *Loss {
 	if l == nil {
 		cause := "an attachment in the backup is truncated or corrupt"
-		if backup.IsDamage(damage) {
+		if backup.IsDamage(damage) || errors.Is(damage, errNotInBucket) {
 			cause = humanize.Reason(damage)
 		}
 		l = &Loss{Group: g, Causes: []string{cause}}

@@ -55,6 +55,7 @@ func (w *waiting) run(spec Spec) (last Event, bootstrap datadir.Plan) {
 				return near, nil
 			},
 		}
+		nodes[addr].Record, nodes[addr].Canceled = nodes[addr].Own, func() {}
 		if w.configure != nil {
 			w.configure(addr, &nodes[addr].Options)
 		}
