@@ -130,7 +130,8 @@ func TestEntriesOnOneNodeShareRounds(t *testing.T) {
 }
 
 func TestScalingPageQuotesThePlan(t *testing.T) {
-	const path, command = "../../docs/operations/scaling.md", "$ chatbench plan --users 500e6,1e9 --bytes 100 --retention-days 1825 --node-disk 18e12 --attachments 0\n"
+	const path = "../../docs/operations/scaling.md"
+	const command = "$ chatbench plan --users 500e6,1e9 --bytes 100 --retention-days 1825 --node-disk 18e12 --attachments 0\n"
 	var rows []Row
 	l := DefaultLoad()
 	l.MessageBytes, l.RetentionDays, l.NodeDiskBytes = 100, 1825, 18e12

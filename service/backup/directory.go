@@ -161,9 +161,12 @@ func (d *directory) list(ctx context.Context, prefix string) ([]object, error) {
 }
 
 func (d *directory) walk(ctx context.Context, prefix string, visit func(object) error) error {
+	if err := ctx.Err(); err != nil {
+		return err
+	}
 	dir, err := os.Open(d.locate(prefix))
 	if err != nil {
-		return cmp.Or(ctx.Err(), d.unlessAbsent(prefix, err))
+		return d.unlessAbsent(prefix, err)
 	}
 	defer dir.Close()
 	for ctx.Err() == nil {

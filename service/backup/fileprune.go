@@ -8,8 +8,9 @@ import (
 
 // prunedFiles is what one run of pruning knows about the attachments.
 type prunedFiles struct {
-	listed     *fileIndex // tagged with their modification times in nanoseconds
-	others     []object   // listed under other names, such as the drafts that a crash has left
+	listed     *fileIndex // tagged with their ages at listedAt, which serve only to recover their modification times
+	listedAt   time.Time
+	others     []object // listed under other names, such as the drafts that a crash has left
 	referenced *fileIndex
 }
 
@@ -23,9 +24,10 @@ func (f *prunedFiles) close() {
 }
 
 func (r *pruner) listFiles(ctx context.Context) error {
+	r.files.listedAt = r.now()
 	return r.objects.walk(ctx, filesDir, func(o object) error {
 		if id, ok := parseFileID(o.name); ok {
-			return r.files.listed.put(id, fileInfo{o.size, o.modified.UnixNano()})
+			return r.files.listed.put(id, fileInfo{o.size, int64(r.files.listedAt.Sub(o.modified))})
 		}
 		r.files.others = append(r.files.others, o)
 		return nil
@@ -59,7 +61,7 @@ func (r *pruner) removeFiles(ctx context.Context) error {
 		return err
 	}
 	err := r.files.listed.each(func(id fileID, info fileInfo) error {
-		modified := time.Unix(0, info.tag)
+		modified := r.files.listedAt.Add(-time.Duration(info.tag))
 		if _, isReferenced, err := r.files.referenced.get(id); err != nil || isReferenced || !modified.Before(settled) {
 			return err
 		}

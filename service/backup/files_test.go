@@ -48,7 +48,8 @@ func TestManyAttachmentsAreCopiedOnce(t *testing.T) {
 				names = append(names, name)
 				return nil
 			}))
-			if got != want || full.Files.Files != 120 || len(names) != 90 || !slices.IsSorted(names) {
+			listsEachOnce := len(names) == 90 && slices.IsSorted(names)
+			if got != want || full.Files.Files != 120 || !listsEachOnce {
 				t.Errorf("%s: downloaded %d attachments, want %d; the backup has %+v and %d names", kind, got, want, full.Files, len(names))
 			}
 			s.reopen(Options{batchFiles: 8})
@@ -83,7 +84,8 @@ func TestUnusableAttachmentIsStoredAgain(t *testing.T) {
 		for _, encrypted := range []bool{false, true} {
 			server, warnings := s3test.Start(t), 0
 			o := Options{Note: func(text string) { warnings += strings.Count(text, "the bucket has archived attachments") }}
-			if writing, reading := withKeys(); encrypted {
+			if encrypted {
+				writing, reading := withKeys()
 				o.Recipients, o.Identities = writing.Recipients, reading.Identities
 			}
 			s := newScene(t, 1, server.Address("b"), o)

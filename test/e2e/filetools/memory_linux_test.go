@@ -41,7 +41,7 @@ func BenchmarkBackupMemory(b *testing.B) {
 	defer node.Close()
 	for _, kind := range []string{"directory", "tar", "s3"} {
 		b.Run(kind, func(b *testing.B) {
-			parent, err := os.MkdirTemp(*backupTo, "backup-memory-")
+			parent, err := os.MkdirTemp(*backupTo, "backup-memory-") //nolint:usetesting // the parent is a flag
 			if err != nil {
 				b.Fatal(err)
 			}
