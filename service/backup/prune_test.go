@@ -39,7 +39,8 @@ func TestPruneMeasuresAgeWithTheDestinationsClock(t *testing.T) {
 		for kind, name := range leftovers {
 			s.age("", time.Minute)
 			check(t, s.put(t.Context(), name, nil))
-			if _, err := s.Prune(t.Context(), time.Hour); !s.exists(name) {
+			_, err := s.Prune(t.Context(), time.Hour)
+			if !s.exists(name) {
 				t.Errorf("with a clock that is %s, pruning removed a running %s: %v", clock, kind, err)
 			}
 			s.age("", abandoned+time.Minute)
@@ -58,7 +59,8 @@ func TestPruneWithADestinationInTrouble(t *testing.T) {
 	s.age("", -decades)
 	running := leftovers["full backup"]
 	check(t, s.put(t.Context(), running, nil))
-	if _, err := s.Prune(t.Context(), time.Hour); !s.exists(running) {
+	_, err := s.Prune(t.Context(), time.Hour)
+	if !s.exists(running) {
 		t.Errorf("pruning removed a running backup: %v", err)
 	}
 
