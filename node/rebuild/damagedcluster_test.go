@@ -40,6 +40,7 @@ type busyCluster struct {
 	messages     map[string][]chat.Seq // that can be deleted
 	versions     map[string][]version
 	files        int
+	movedLast    string // after the last full backup
 }
 
 // version is the content that a conversation or account had from a time on.
@@ -226,7 +227,9 @@ func (c *busyCluster) wantAnnounced(t *testing.T, r Report) {
 		if !slices.Contains(allowed, got) {
 			t.Errorf("%s has %q, want one of %q after the loss %+v", key, got, allowed, loss)
 		}
-		if got != "" && !isNamed(&loss.Affected, key) && !isNamed(&loss.AtRisk, key) {
+		wasHandedOver := key == c.movedLast // it then comes from a Raft group that is not searched for names
+		isListed := isNamed(&loss.Affected, key) || isNamed(&loss.AtRisk, key)
+		if got != "" && !wasHandedOver && !isListed {
 			t.Errorf("%s is restored to an earlier state, but is not named in %+v", key, loss)
 		}
 		if isNamed(&loss.Affected, key) && got == versions[len(versions)-1].content {

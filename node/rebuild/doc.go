@@ -11,6 +11,9 @@
 // in a journal (journal.go). The coordinator stores nothing: a repeated command runs the list from the top, and the builders answer finished
 // steps from their journals. Only a group's first replica is built from the [Source]. The others are made equal to it at the end.
 //
+// If the backup of a Raft group is damaged, its builder combines what remains (salvage.go), and the coordinator asks for consent to any loss
+// (loss.go, ADR 0139).
+//
 // # Entry points
 //
 //   - [Participant] serves chatnode init --restore, --recover and --cancel on nodes that are waiting for a cluster. protocol.go has their

@@ -139,6 +139,16 @@ func KnownLosses(ctx context.Context, point *backup.Point) (losses []Loss, notes
 	return losses, notes, nil
 }
 
+// wasRepaired reports whether a restore point may differ from that of the plan only because a missing increment has arrived. That changes
+// nothing for the Raft groups that are already loaded, because they had no entries in it.
+func (p *Plan) wasRepaired(now *Origin) bool {
+	if now == nil || now.Name != p.From.Name || now.Groups != p.From.Groups {
+		return false
+	}
+	isNew := func(g shard.GroupID) bool { return !slices.Contains(p.From.Damaged, g) }
+	return len(now.Damaged) < len(p.From.Damaged) && !slices.ContainsFunc(now.Damaged, isNew)
+}
+
 // announceKnownLosses shows in a dry run what the catalog says will be lost. A real run only warns, because it can say more after loading.
 func (c *coordinator) announceKnownLosses(context.Context) error {
 	losses := slices.DeleteFunc(c.opened[0].Losses, func(l Loss) bool {

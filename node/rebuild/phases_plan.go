@@ -117,8 +117,8 @@ func (c *coordinator) resume(plan *Plan) error {
 		return chat.Plain(op, chat.Conflict, "the nodes have begun a restore with other options"+resumeAdvice, nil)
 	case !slices.EqualFunc(plan.Nodes, c.machines, sameNode):
 		return chat.Plain(op, chat.Conflict, "a node has been added, left out or emptied since the restore began"+resumeAdvice, nil)
-	case plan.Points != c.opened[0].Points:
-		return chat.Plain(op, chat.Conflict, "backups have been removed since the restore began: put them back, or use --start-over", nil)
+	case plan.Points != c.opened[0].Points && !plan.wasRepaired(c.opened[0].From):
+		return chat.Plain(op, chat.Conflict, "the backups have changed since the restore began: put back any that were removed, or use --start-over", nil)
 	}
 	for node := range plan.Nodes {
 		plan.Nodes[node] = c.machines[node].Node // its addresses may have changed

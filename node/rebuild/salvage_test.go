@@ -46,6 +46,7 @@ func (c *busyCluster) history(increments bool) {
 	c.work(5)
 	c.CutLog(1)
 	c.increment()
+	c.movedLast = c.convs[3]
 	c.Move(c.t, c.convs[3], 3, func(fsm.Step) {})
 	c.attach(c.convs[3])
 	step(10)

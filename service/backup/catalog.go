@@ -17,9 +17,8 @@ type Full struct {
 	Interrupted bool  // true if there is no manifest: the backup is in progress or was interrupted
 	Fault       error // why the backup cannot be restored completely by itself, although it was completed
 
-	objects     []object
-	accepted    bool // see [Full.hasManifest]
-	lacksTables bool // Fault concerns only shared tables, so the manifest and the parts are usable
+	objects  []object
+	accepted bool // see [Full.hasManifest]
 }
 
 // Complete reports whether every part and table listed in the manifest exists, and is not known to be damaged.

@@ -38,7 +38,7 @@ func (p *Repository) findDamage(ctx context.Context, c *Catalog) (err error) {
 		if err != nil {
 			return err
 		}
-		f.Fault, f.lacksTables = cmp.Or(f.Fault, inTables), f.Fault == nil && inTables != nil
+		f.Fault = cmp.Or(f.Fault, inTables)
 	}
 	for i := range c.Increments {
 		inc := &c.Increments[i]

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/http"
+	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -31,6 +33,9 @@ type Restoration struct {
 	Nodes []*Machine // stopped; for a recovery, they abandon the simulated cluster
 	Seed  uint64     // determines the interruptions
 	Focus Stage      // if set, only this stage is interrupted, and more often
+
+	// Degraded is a text in the only reasons for which the new cluster may stay degraded. If it is empty, the cluster must become healthy.
+	Degraded string
 
 	Configure func(*node.Config)                    // runs after [Config.Configure]; may be nil
 	Verify    func(context.Context, *Machine) error // checks the content of the healthy new cluster through one of its nodes
@@ -246,7 +251,9 @@ func (r *restoring) awaitHealthy(ctx context.Context) error {
 			r.noteServing(m)
 		}
 		s, err := operator.Status(ctx)
-		if err == nil && (s.Health != "healthy" || len(s.Nodes) != len(r.Nodes) || len(operator.Nodes()) != len(r.Nodes)) {
+		isUnexpected := func(reason string) bool { return r.Degraded == "" || !strings.Contains(reason, r.Degraded) }
+		isAsExpected := s.Health == "healthy" || len(s.Reasons) > 0 && !slices.ContainsFunc(s.Reasons, isUnexpected)
+		if err == nil && (!isAsExpected || len(s.Nodes) != len(r.Nodes) || len(operator.Nodes()) != len(r.Nodes)) {
 			err = fmt.Errorf("it is %s with %d nodes: %q", s.Health, len(s.Nodes), s.Reasons)
 		}
 		return err

@@ -39,6 +39,12 @@ type oldCluster struct {
 // withOldCluster moves slots and deletes data both within the backup's increments and after the time `at`.
 func withOldCluster(t *testing.T, test func(*oldCluster)) {
 	t.Helper()
+	withOldClusterAnd(t, func(*oldCluster) {}, test)
+}
+
+// withOldClusterAnd also calls `midway` between two incremental backups.
+func withOldClusterAnd(t *testing.T, midway, test func(*oldCluster)) {
+	t.Helper()
 	simulate(t, sim.Config{Nodes: 3, Groups: oldGroups}, func(t *testing.T, c *cluster) {
 		o := &oldCluster{cluster: c, dest: t.TempDir(), convs: []string{"tea", "cake", "jam", "scones", "milk"}, interruptions: map[sim.Stage]int{}}
 		o.backups = must(backup.Open(o.dest, backup.Options{FullEvery: time.Hour, Note: func(string) {}}))
@@ -64,6 +70,7 @@ func withOldCluster(t *testing.T, test func(*oldCluster)) {
 		mono.Sleep(c.ctx, time.Second)
 		o.at = time.Now()
 		mono.Sleep(c.ctx, time.Second)
+		midway(o)
 		chatter(" third")
 		moveOn("cake")
 		for _, conv := range o.convs {

@@ -64,7 +64,7 @@ func lossLines(l *rebuild.Loss) []string {
 		add("conversations that may lose writes", nameList(l.AtRisk.Conversations))
 		add("accounts that may lose changes", nameList(l.AtRisk.Users))
 		add("settings that may lose changes", strings.Join(l.Settings(), "; "))
-		add("not listed", "any later conversations and accounts that only the damaged objects name")
+		add("not listed", "any that only the damaged objects name, or that were moving between Raft groups")
 	}
 	for _, cause := range l.Causes {
 		add("cause", cause)
