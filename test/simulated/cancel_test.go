@@ -406,10 +406,10 @@ func interruptCancels(t *testing.T, first, stride int64) {
 	})
 }
 
-// TestCancelRacesWithTheCommit sends the command while the last replicas are written. All nodes must end up in the same cluster.
+// TestCancelRacesWithTheCommit sends the command while replicas are written, and during the commit. All nodes must end up in the same cluster.
 func TestCancelRacesWithTheCommit(t *testing.T) {
 	withDoomedCluster(t, func(d *doomedCluster) {
-		for _, at := range []moment{nth(2, renaming("restore.pending")), renaming("bootstrap.pending")} {
+		for _, at := range []moment{nth(3, renaming(".json")), renaming("bootstrap.pending")} {
 			d.abandon()
 			due, trigger := context.WithCancel(d.ctx)
 			remove := d.Nodes[0].Intercept(func(op simdisk.Op, name string) error {

@@ -115,6 +115,8 @@ func (a *app) reportCancel(ctx context.Context, c *adminclient.Client, done *reb
 		fmt.Fprintln(a.Stdout, humanize.Printable(describeCanceled(n)))
 	}
 	switch {
+	case out.Health == admin.Down:
+		fmt.Fprintf(a.Stdout, "the data of cluster %s is back, but it has no quorum: chatnode status shows which nodes it needs\n", out.Cluster)
 	case out.Cluster != "":
 		fmt.Fprintf(a.Stdout, "cluster %s is back with its sessions and API keys, and is %s (check with chatnode status)\n", out.Cluster, out.Health)
 	case done.Returns:
@@ -123,7 +125,7 @@ func (a *app) reportCancel(ctx context.Context, c *adminclient.Client, done *reb
 	if done.NextAbandon == "" {
 		return nil
 	}
-	return a.Printf("the nodes now ignore cluster.abandon, so remove it when convenient; for another attempt, set it to %s\n", done.NextAbandon)
+	return a.Printf("the nodes that have returned ignore cluster.abandon, so remove it when convenient; for another attempt, set it to %s\n", done.NextAbandon)
 }
 
 func describeCanceled(n rebuild.CanceledNode) string {
@@ -131,7 +133,7 @@ func describeCanceled(n rebuild.CanceledNode) string {
 	case n.Error != "":
 		return fmt.Sprintf("WARNING: the node at %s was not canceled (%s); if it still waits once it is running, run this command again", n.Peer, n.Error)
 	case n.Node == "":
-		return fmt.Sprintf("the node at %s already runs %s", n.Peer, n.Cluster)
+		return fmt.Sprintf("the node at %s already runs %s; if you have added cluster.abandon there since its start, remove it", n.Peer, n.Cluster)
 	case n.Cluster == "":
 		return fmt.Sprintf("node %s had no data, and is empty again", n.Node)
 	}
