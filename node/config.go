@@ -141,7 +141,7 @@ type Cluster struct {
 	JoinTokenFile string        `json:"join_token_file" flag:"join-token-file" help:"file that contains the token for joining the cluster"`
 	JoinTimeout   time.Duration `json:"join_timeout" flag:"join-timeout" help:"maximum time to keep trying to join the cluster"`
 	Abandon       string        `json:"abandon" flag:"abandon" help:"ID of a cluster whose data the node sets aside for chatnode init --recover or --restore"`
-	Discard       string        `json:"discard" flag:"discard" help:"ID of a restored cluster whose data the node deletes, to return to the data that it has set aside"`
+	Discard       string        `json:"discard" flag:"discard" help:"ID of a restored cluster whose data the node deletes, to return to the abandoned cluster"`
 }
 
 // Memory bounds what the Go runtime takes.

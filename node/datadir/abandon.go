@@ -113,7 +113,7 @@ func refuseSecondCluster(status dirStatus, aside string) error {
 }
 
 func warnOfKeptData(log *slog.Logger, aside, advice string) {
-	log.Warn("the data of the abandoned cluster takes disk space and keeps deleted messages: "+advice, "dir", aside)
+	log.Warn("the data of the abandoned cluster takes disk space and keeps deleted messages", "dir", aside, "advice", advice)
 }
 
 // setAsideBesideRemnant leads from [dirWithRemnant] through [dirMember] to [dirAbandoned], so that the data of two clusters is never mixed.

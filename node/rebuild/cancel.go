@@ -20,7 +20,8 @@ import (
 // [datadir.Restoring.Uncommitted].
 
 // DiscardAdvice tells the operator how to return from the new cluster, whose ID is its argument, to the old one.
-const DiscardAdvice = "to delete the new cluster and return to the old one, stop all nodes, and start them with cluster.discard: %s (docs/operations/restore.md)"
+const DiscardAdvice = "to delete the new cluster and return to the old one, stop all nodes, and start them with cluster.discard: %s " +
+	"(docs/operations/restore.md)"
 
 // Cancellation is the result of chatnode init --cancel.
 type Cancellation struct {

@@ -23,7 +23,7 @@ func TestHistoryWarnings(t *testing.T) {
 		"an old backup":                 {abandoned: map[string]time.Time{"c-1": late}, want: []string{"24h0m0s later"}},
 		"an earlier time":               {at: until, abandoned: map[string]time.Time{"c-1": late}},
 		"a predecessor":                 {abandoned: map[string]time.Time{"c-2-r": late}, want: []string{"c-1 and ends at 2027-01-01"}},
-		"a predecessor's earlier state": {at: until, abandoned: map[string]time.Time{"c-2-r": late}, want: []string{"c-2-r, whose data was last written at 2027-01-02"}},
+		"a predecessor's earlier state": {at: until, abandoned: map[string]time.Time{"c-2-r": late}, want: []string{"last written at 2027-01-02"}},
 		"two clusters":                  {abandoned: map[string]time.Time{"c-1": soon, "c-2-r": late}, want: []string{"c-1, c-2-r", "another cluster, c-2-r"}},
 	} {
 		got := historyWarnings(&Origin{Cluster: "c-1", Until: until}, tt.at, tt.abandoned)

@@ -76,8 +76,9 @@ func (p *Participant) cancel(ctx context.Context, r *CancelRequest) error {
 		if s.Restore != "" && !ruledOut {
 			return chat.Plain(op, chat.Unavailable, "the restore or recovery has advanced: run the command again", nil)
 		}
-		p.canceled = true // even a failed attempt may have left its record
-		return datadir.Cancel(p.Dir)
+		err = datadir.Cancel(p.Dir)
+		p.canceled = datadir.IsCanceling(p.Dir) // even a failed attempt may have left its record
+		return err
 	})
 }
 
@@ -132,7 +133,7 @@ func (p *Participant) othersHaveReturned(ctx context.Context, s *Standing) (retu
 	return returned
 }
 
-// building keeps [datadir.Restoring.Building] true to its word: it clears the flag before the node reports its last replica as complete.
+// building clears [datadir.Restoring.Building] before the node reports its last replica as complete.
 type building struct {
 	mu      wake.Mutex // guards the fields below; held while the record is written
 	record  datadir.Restoring

@@ -116,6 +116,7 @@ func (a *app) initFrom(cmd *cobra.Command, spec *rebuild.Spec, wait time.Duratio
 	if err != nil && events.canCancel() {
 		a.noteBackup("to return to the old cluster instead of trying again, run chatnode init --cancel")
 	}
+	interrupted := err != nil && cmd.Context().Err() != nil
 	switch out := events.outcome; {
 	case err != nil && asJSON && events.losses != nil:
 		_ = cli.WriteJSON(a.Stdout, lossReport{events.losses}) // the first error matters more
@@ -123,9 +124,9 @@ func (a *app) initFrom(cmd *cobra.Command, spec *rebuild.Spec, wait time.Duratio
 	case err != nil && asJSON && events.findings != nil:
 		_ = cli.WriteJSON(a.Stdout, recovered{Findings: events.findings})
 		return err
-	case err != nil && cmd.Context().Err() != nil && startsOver && spec.Begun:
+	case interrupted && startsOver && spec.Begun:
 		return chat.Plain("init", chat.Canceled, "the command was interrupted: run it again without --start-over to resume", err)
-	case err != nil && cmd.Context().Err() != nil:
+	case interrupted:
 		return chat.Plain("init", chat.Canceled, "the command was interrupted: run it again to resume", err)
 	case err != nil:
 		return err
