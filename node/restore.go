@@ -51,8 +51,8 @@ func (n *Node) abandon() error {
 
 func (w *waitingRoom) newParticipant(record func() (shard.Node, error)) *rebuild.Participant {
 	n, via, deps := w.n, w.n.how.Machine.Network, w.n.memberDeps()
-	options := n.cfg.RestoreOptions(os.Getenv, via)
-	options.Disk, options.DataDir, options.Logger, options.Free = n.dir.Disk(), n.dir.Path(), n.log, n.free
+	options := n.cfg.RestoreOptions(n.how.Machine, os.Getenv)
+	options.DataDir, options.Logger, options.Free = n.dir.Path(), n.log, n.free
 	return &rebuild.Participant{
 		Options: options, Dir: n.dir, Replicas: n.cfg.Cluster.Replicas,
 		WhileWaiting: w.bootstrapper.WhileWaiting, Committed: w.bootstrapper.Restored, Canceled: w.bootstrapper.Restored,

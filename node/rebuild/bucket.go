@@ -84,9 +84,7 @@ func (b *builder) openBucket(ctx context.Context, measure bool) *BucketInfo {
 	info := &BucketInfo{Location: bucket.String(), FromBytes: bucket.FromBytes()}
 	_ = retryS3(ctx, bucketCheckTries, func() error { // the failure is recorded without the advice to repeat the command
 		err := info.examine(ctx, bucket, measure)
-		if info.Fault = ""; err != nil {
-			info.Fault = humanize.Reason(err)
-		}
+		info.Fault = humanize.Reason(err)
 		return err
 	})
 	return info
@@ -180,7 +178,8 @@ func (p *Plan) chooseBucket(machines []Machine, replaced *Plan) (notes []string,
 			"correct that to restore the large ones into the bucket", err))
 	case info != nil:
 		p.Bucket = &BucketPlan{Location: info.Location, Fill: info.Owner == ""}
-		if expected := p.expectedInBucket(); p.LeaveInBucket {
+		if p.LeaveInBucket {
+			expected := p.expectedInBucket()
 			p.Bucket.Lacks = expected - min(expected, info.Bytes)
 		}
 		if note := p.explainBucket(info); note != "" {
@@ -257,7 +256,8 @@ func (p *Plan) checkSameBucket(machines []Machine) error {
 		err = errBucketChanged
 	}
 	if err != nil {
-		return chat.Plain(op, chat.Conflict, fmt.Sprintf("the restore began with the bucket %s, but %v: correct that, or use --start-over", p.Bucket.Location, err), nil)
+		return chat.Plain(op, chat.Conflict,
+			fmt.Sprintf("the restore began with the bucket %s, but %v: correct that, or use --start-over", p.Bucket.Location, err), nil)
 	}
 	return nil
 }

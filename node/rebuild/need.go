@@ -189,37 +189,62 @@ func (p *Plan) temporaryBytes(built []uint64, atOnce int) (bytes uint64) {
 	return bytes
 }
 
-func (p *Plan) checkRoom(node int, m *Machine) error {
-	n := p.need(node, m)
-	free, where := m.FreeBytes, m.DataDir
+// shortage describes a file system that lacks space.
+type shortage struct {
+	where string
+	free  uint64
+	need  Need
+}
+
+// shortageOf returns nil if a node has room.
+func (p *Plan) shortageOf(node int, m *Machine) *shortage {
+	all := []shortage{{m.DataDir, m.FreeBytes, p.need(node, m)}}
 	if m.SeparateFiles {
-		files := Need{Attachments: n.Attachments}
-		if n.Attachments = 0; free >= n.Total() {
-			n, free, where = files, m.FilesFree, "files.dir"
+		all = append(all, shortage{"files.dir", m.FilesFree, Need{Attachments: all[0].need.Attachments}})
+		all[0].need.Attachments = 0
+	}
+	for _, s := range all {
+		if s.free < s.need.Total() {
+			return &s
 		}
 	}
-	if free >= n.Total() {
+	return nil
+}
+
+func (p *Plan) checkRoom(node int, m *Machine) error {
+	s := p.shortageOf(node, m)
+	if s == nil {
 		return nil
 	}
 	text := fmt.Sprintf("node %s has only %s free in %s, but needs %s (%s): free some space, use larger disks or add nodes",
-		m.ID, humanize.Bytes(int64(free)), where, humanize.Bytes(int64(n.Total())), &n)
+		m.ID, humanize.Bytes(int64(s.free)), s.where, humanize.Bytes(int64(s.need.Total())), &s.need)
 	if len(p.Nodes) == 1 {
-		text = fmt.Sprintf("only %d bytes are free in %s, but %d are needed (%s): free some space or use a directory on a larger disk", free, where, n.Total(), &n)
+		text = fmt.Sprintf("only %d bytes are free in %s, but %d are needed (%s): free some space or use a directory on a larger disk",
+			s.free, s.where, s.need.Total(), &s.need)
 	}
-	return chat.Plain(op, chat.DiskFull, text+p.adviceForLess(&n, m), nil)
+	return chat.Plain(op, chat.DiskFull, text+p.adviceForLess(node, *m), nil)
 }
 
-// adviceForLess names the options that would reduce a need.
-func (p *Plan) adviceForLess(n *Need, m *Machine) (advice string) {
-	if n.SearchIndex > 0 {
-		advice += "; search.index: false needs less"
-	}
+// adviceForLess names the options with which the node would have room.
+func (p *Plan) adviceForLess(node int, m Machine) (advice string) {
 	if m.Headroom == nil {
+		return ""
+	}
+	m.Headroom = new(*m.Headroom)
+	m.Headroom.SearchIndex = false
+	if p.shortageOf(node, &m) == nil {
+		advice = "; there is room with search.index: false"
+	}
+	m.Headroom = nil
+	if offline := p.Fingerprint == ""; offline { // --no-headroom then leaves out the reserve too
+		m.ReserveBytes = 0
+	}
+	if p.shortageOf(node, &m) != nil {
 		return advice
 	}
-	advice += "; with --no-headroom, the command needs only the space to finish"
+	advice += "; --no-headroom lets the command finish, but the new cluster may reject writes until it gets more space"
 	if p.isRecovery() {
-		advice += ", but the cluster may reject writes until you delete the old data by restarting each node without cluster.abandon"
+		advice += ", for example when you delete the old data by restarting each node without cluster.abandon"
 	}
 	return advice
 }

@@ -85,8 +85,9 @@ func TestNeeds(t *testing.T) {
 		if chat.CodeOf(err) != chat.DiskFull || !strings.Contains(err.Error(), tt.want.String()) {
 			t.Errorf("%s: one byte too few gives %v", name, err)
 		}
-		if strings.Contains(fmt.Sprint(err), "--no-headroom") != (m.Headroom != nil) {
-			t.Errorf("%s: the advice is wrong in %v", name, err)
+		helps := m.Headroom != nil && tt.want.Temporary == 0 && tt.want.headroom() > 3000
+		if helps && !strings.Contains(fmt.Sprint(err), "--no-headroom") {
+			t.Errorf("%s: there is no advice in %v", name, err)
 		}
 		m.FreeBytes++
 		if err := p.checkRoom(0, m); err != nil {

@@ -131,7 +131,8 @@ func wantMessagesUntilSettled(t *testing.T, c *clustertest.Cluster, fs tmpfs) (p
 		must(t, err)
 		indexed = indexed || ticks > 2 && indexBehind.Match(metrics)
 		used := fs.used(t)
-		if steady++; used > peak+1<<20 {
+		steady++
+		if used > peak+1<<20 {
 			steady = 0
 		}
 		peak = max(peak, used)

@@ -50,7 +50,7 @@ func (a *app) rebuildOptions(cmd *cobra.Command) (rebuild.Options, error) {
 	if err == nil {
 		err = cfg.Validate()
 	}
-	o := cfg.RestoreOptions(a.Env, nil)
+	o := cfg.RestoreOptions(node.Machine{}, a.Env)
 	o.Node, o.Logger = shard.NodeID(cfg.NodeID), slog.New(slog.DiscardHandler)
 	if noHeadroom(cmd) {
 		o.Headroom, o.ReserveBytes = nil, 0 // the reserve too matters only to a running node
