@@ -9,7 +9,7 @@ import (
 // bucket for attachments come from getenv.
 func (c *Config) RestoreOptions(on Machine, getenv func(string) string) rebuild.Options {
 	o := rebuild.Options{
-		Disk: on.Disk, DataDir: c.DataDir, Log: c.Storage.Log, FilesDir: c.Files.Dir,
+		Disk: on.Disk.OrLocal(), DataDir: c.DataDir, Log: c.Storage.Log, FilesDir: c.Files.Dir,
 		ReserveBytes: uint64(c.Storage.ReserveBytes),
 		Headroom:     &rebuild.Headroom{SearchIndex: c.Search.Index, BallastBytes: uint64(c.Storage.BallastBytes), Replicas: c.Cluster.Replicas},
 	}

@@ -164,7 +164,8 @@ func TestRestoreIntoBucket(t *testing.T) {
 				}
 			}
 			_, owned := after["p/"+offload.OwnerKey]
-			if tt.grows && owned || !tt.grows && len(after) != len(before) {
+			claimed, grown := tt.grows && owned, !tt.grows && len(after) != len(before)
+			if claimed || grown {
 				t.Errorf("the bucket has %q", slices.Sorted(maps.Keys(after)))
 			}
 		})

@@ -174,7 +174,8 @@ func (b *builder) restoreContent(ctx context.Context, f *rows.File, o FileOption
 			return err
 		}
 	}
-	if o.FillBucket && (wasInBucket || !o.KeepRows && b.bucket.Takes(f.Size)) {
+	movesToBucket := o.FillBucket && !o.KeepRows && b.bucket.Takes(f.Size)
+	if movesToBucket || wasInBucket && o.FillBucket {
 		err := b.upload(ctx, f)
 		if err == nil {
 			f.Where = rows.InBucket
