@@ -244,6 +244,9 @@ func (a *app) writeVerified(v *verifiedBackups) error {
 	if v.Damaged > len(v.Faults) {
 		fmt.Fprintf(a.Stdout, "%d objects are damaged in all\n", v.Damaged)
 	}
+	if v.Forked && len(v.Faults) == 1 { // its description says what to do
+		return nil
+	}
 	if !v.Sound {
 		return a.Printf("take a new full backup, which stores damaged tables and files again if the cluster still has them; " +
 			"chatnode restore --dry-run shows what can still be restored\n")
