@@ -19,6 +19,7 @@ const (
 	fetchFilesInFlight   = 4    // that a node fetches from other replicas
 	syncsPerFetch        = 2    // of the file and of its directory
 	keysPerListing       = 1000 // in one page of an S3 listing
+	listingsPerBackup    = 3    // to verify, to copy and to prune
 	fileSlackBytes       = 2048 // a file wastes half of a disk block
 	backupTempBytes      = 150  // in the temporary files of a backup, for each object
 	reconcileBytes       = 300  // of a node's memory, for each file of the Raft group that it compares with its disk
@@ -94,7 +95,7 @@ func (l Load) backupFileSeconds(files volume, streams float64) float64 {
 
 // surveySeconds returns how long a full backup takes to find out which attachments the destination has. It lists them a page at a time.
 func (l Load) surveySeconds(f Figures, files volume) float64 {
-	return files.objects * (l.ObjectLatency.Seconds()/keysPerListing + f.BackupObjectMicros/1e6)
+	return files.objects * (listingsPerBackup*l.ObjectLatency.Seconds()/keysPerListing + f.BackupObjectMicros/1e6)
 }
 
 // addAttachments adds the time for attachments to the jobs that copy replicas. Each job copies them after the tables.

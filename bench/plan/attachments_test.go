@@ -15,7 +15,7 @@ func TestAttachmentsByHand(t *testing.T) {
 	l.AttachmentsPerMessage, l.AttachmentBytes, l.PreviewBytes, l.AttachmentDays, l.OffloadedShare = 0.1, 900e3, 100e3, 100, 0.5
 	l.ObjectLatency = 40 * time.Millisecond
 	got, r := l.jobs(f, l.DailyUsers, 3, 12), l.demand(f)
-	const survey = 1 // hour, for 72 million objects at 50 µs
+	const survey = 2.6 // hours, for 72 million objects at 130 µs
 	for name, pair := range map[string][2]float64{
 		"count":        {r.AttachmentCount, 36e6},
 		"bucket":       {r.AttachmentBucketBytes, 16.2e12},

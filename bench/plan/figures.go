@@ -76,7 +76,7 @@ type Figures struct {
 	FollowBytes     float64 `json:"follow_bytes,omitempty"`         // memory on a leader for one user whose list is followed there
 
 	// BenchmarkBackupMemory in test/e2e/filetools measures the following figure. Older files lack it.
-	BackupObjectMicros float64 `json:"backup_object_cpu_us,omitempty"` // in a repeated full backup to S3, for each attachment or preview
+	BackupObjectMicros float64 `json:"backup_object_cpu_us,omitempty"` // in a repeated backup to S3 with --keep, for each attachment or preview
 }
 
 // Measured are the figures of the project's own machine.

@@ -443,7 +443,7 @@ func Formulas() []string {
 		"storing(x)    = max(bytes of x ÷ (network-rate × u), objects of x × object-latency ÷ 4 ÷ the backup's streams)",
 		"fetching(x)   = max(bytes of x ÷ bandwidth, files of x × 2 × commit_ms ÷ 4)",
 		"attachments add storing(all) to the first backup, and all + 13 × those of backup-every to 14 backups;",
-		"                storing(those of backup-every) + objects × (object-latency ÷ 1,000 + backup_object_cpu_us) to a full backup;",
+		"                storing(those of backup-every) + objects × (3 × object-latency ÷ 1,000 + backup_object_cpu_us) to a full backup;",
 		"                fetching(a node's files) to replacing, a tenth of that to moving, and fetching(its copied groups) to a restore,",
 		"                after max(bytes ÷ bandwidth, objects × object-latency ÷ 8 ÷ min(loaded, node-cores, 8)) for the loaded groups",
 		"erasing       = erasures × sends/day × retention-days ÷ 2 messages a day, each at append_cpu_us",
