@@ -50,7 +50,8 @@ func withLostFile(l *Loss, g shard.GroupID, f *rows.File, damage error) *Loss {
 		}
 		l = &Loss{Group: g, Causes: []string{cause}}
 	}
-	if l.Attachments++; len(l.Files) < namesMax {
+	l.Attachments++
+	if len(l.Files) < namesMax {
 		l.Files = append(l.Files, LostFile{Conv: f.Conv, Seq: f.Seq})
 	}
 	return l
@@ -79,7 +80,8 @@ func (d *Damage) lossesIn(owned func(shard.Slot) bool) (all []Loss) {
 				slots.Add(s)
 			}
 		}
-		if loss.Slots = slots; slots.Len() > 0 {
+		if slots.Len() > 0 {
+			loss.Slots = slots
 			all = append(all, loss)
 		}
 	}

@@ -79,7 +79,8 @@ func TestAnyOneObjectIsDamaged(t *testing.T) {
 					trials = append(trials, trial{key, how})
 				}
 			}
-			if c.rnd.Shuffle(len(trials), func(i, j int) { trials[i], trials[j] = trials[j], trials[i] }); !require.IsExtended() {
+			c.rnd.Shuffle(len(trials), func(i, j int) { trials[i], trials[j] = trials[j], trials[i] })
+			if !require.IsExtended() {
 				trials = trials[:5]
 			}
 			for _, each := range trials {

@@ -7,8 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -97,10 +95,6 @@ func (pt *Point) LaterDeletions(ctx context.Context) (*Deletions, error) {
 	return d, nil
 }
 
-func reappearsText(g shard.GroupID, after time.Time, why error) string {
-	return fmt.Sprintf("in Raft group %d, data that was deleted and access that was revoked after %s will reappear, because %v", g, FormatTime(after), why)
-}
-
 func cannotCompare(err error) error {
 	if code := chat.CodeOf(err); code == chat.Corrupt || code == chat.Forbidden {
 		return chat.Plain(opRead, code,
@@ -165,11 +159,11 @@ func (r *repeating) repeatFrom(ctx context.Context, g shard.GroupID, later *Late
 	if later.reusable != g {
 		err := r.load(ctx, r.newest, g, later)
 		if isCorruption(err) {
-			var latest *Point
-			if latest, err = r.latestIntact(ctx, g); latest == nil {
+			var intact *Point
+			if intact, err = r.latestIntact(ctx, g); intact == nil {
 				return err
 			}
-			err = r.load(ctx, latest, g, later)
+			err = r.load(ctx, intact, g, later)
 			later.reusable = 0 // each restored group decides whether that state is late enough for it
 		}
 		if err != nil {
@@ -204,32 +198,6 @@ func (r *repeating) load(ctx context.Context, from *Point, g shard.GroupID, late
 		later.reusable = g
 	}
 	return err
-}
-
-// latestIntact returns a restore point with the latest undamaged state of Raft group g, whose latest state is damaged. It returns nil if no
-// such state is later than the restored one: comparing with an earlier state would bring back replaced passwords and secrets.
-func (r *repeating) latestIntact(ctx context.Context, g shard.GroupID) (*Point, error) {
-	s, err := r.newest.Salvage(ctx, g, WholeChains)
-	if err != nil {
-		return nil, cannotCompare(err)
-	}
-	var best Piece
-	if len(s.Pieces) > 0 {
-		best = s.Pieces[0]
-	}
-	restoredUntil := r.restored.untilOf(g)
-	warned := best.Last >= r.newest.groups[g-1].index // see [Deletions.Warnings]
-	if !best.Complete && !warned {
-		text := reappearsText(g, slices.MaxFunc([]time.Time{best.Until, restoredUntil}, time.Time.Compare), errors.New(strings.Join(s.Causes, "; ")))
-		if !r.AcceptLoss {
-			return nil, chat.Plain(opRead, chat.Corrupt, text+": put back an intact copy and run the command again, or add --accept-loss", nil)
-		}
-		r.note(text)
-	}
-	if !best.Complete && !best.Until.After(restoredUntil) {
-		return nil, nil
-	}
-	return r.newest.Through(ctx, g, best.Detour)
 }
 
 // repeatSlots finds the deletions and revocations in `state`, a later backed-up state, and applies them again to the restored Raft group.

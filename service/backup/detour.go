@@ -51,12 +51,17 @@ func (pt *Point) from(ctx context.Context, base *Full) (*Point, error) {
 	return other, nil
 }
 
-// bases returns the full backups from which the requested time can be restored, beginning with the restore point's own.
+// bases returns the full backups from which the requested time can be restored, beginning with the restore point's own. It leaves out
+// those of another history; see [Fork].
 func (pt *Point) bases() (all []*Full) {
+	forkedFrom := ""
 	for _, f := range slices.Backward(pt.catalog.Fulls[:slices.Index(pt.catalog.Fulls, pt.Base)+1]) {
 		tooLate := !pt.at.IsZero() && f.Time().After(pt.at)
-		if f.hasManifest() && !tooLate {
-			all = append(all, f)
+		if !f.hasManifest() || tooLate {
+			continue
+		}
+		if end := f.logEnd(); end.name != forkedFrom && !end.contradicts(pt.Base.logEnd()) {
+			all, forkedFrom = append(all, f), f.ForkedFrom
 		}
 	}
 	return all
