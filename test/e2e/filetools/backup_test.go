@@ -82,7 +82,7 @@ func TestBackup(t *testing.T) {
 	damage(t, rotten.in(dir), rotten)
 
 	t.Run("without a bucket", func(t *testing.T) {
-		_, again, r := restored(t, clustertest.Config{Groups: 2}, dir)
+		_, again, r := restored(t, clustertest.Config{Groups: 2}, dir, "--accept-loss")
 		if r.Files.Files != 2 || r.Files.Missing != 1 {
 			t.Errorf("restored %+v, want 2 files and 1 missing", r.Files)
 		}
@@ -96,7 +96,7 @@ func TestBackup(t *testing.T) {
 		}
 	})
 	t.Run("a rehearsal does not delete from the bucket", func(t *testing.T) {
-		n, again, r := restored(t, s.config(t), dir, "--leave-in-bucket")
+		n, again, r := restored(t, s.config(t), dir, "--leave-in-bucket", "--accept-loss")
 		if r.InBucket != 1 || len(large.in(n.Dir)) > 0 {
 			t.Errorf("%d files were left in the bucket, want 1", r.InBucket)
 		}
