@@ -30,7 +30,7 @@ func (r *run) startBackup(ctx context.Context) (finish func() error, err error) 
 	}
 	note := func(text string) { r.cluster.Note("BACKUP", "%s", text) }
 	onFull := func(f *backup.Full) { note("took " + f.Name) }
-	if r.backups, err = backup.Open(r.plan.backupDir, backup.Options{FullEvery: r.plan.fullBackupEvery, Note: note}); err != nil {
+	if r.backups, err = backup.Open(r.plan.backupDir, backup.Options{FullEvery: r.plan.fullBackupEvery, VerifyEvery: time.Hour, Note: note}); err != nil {
 		return nil, err
 	}
 	source, rnd := &sim.BackupSource{Cluster: r.cluster}, rand.New(rand.NewPCG(r.plan.seed, 9))
