@@ -86,7 +86,9 @@ func appendPlaced(ranges []Range, group uint32, area byte, slots *shard.SlotSet)
 // itself, or that is not sorted by slot, these are all slots.
 func SlotsIn(in Range) (slots shard.SlotSet) {
 	group := binary.BigEndian.Uint32(in.Lower)
-	overlaps := func(other Range) bool { return bytes.Compare(in.Lower, other.Upper) < 0 && bytes.Compare(other.Lower, in.Upper) < 0 }
+	overlaps := func(other Range) bool {
+		return bytes.Compare(in.Lower, other.Upper) < 0 && bytes.Compare(other.Lower, in.Upper) < 0
+	}
 	for area := AreaGroup; area < AreaEnd; area++ {
 		isUsed := area == AreaGroup || areas[area].slot != nil || areas[area].stays
 		if !isUsed || !overlaps(Range{Lower: AppendPrefix(nil, group, area), Upper: AppendPrefix(nil, group, area+1)}) {

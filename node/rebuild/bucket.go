@@ -166,13 +166,11 @@ func commonBucket(machines []Machine) (*BucketInfo, error) {
 
 // chooseBucket sets p.Bucket, and returns what the operator should know about it. `replaced` is the plan that --start-over discards, or nil.
 // An unusable bucket alone does not stop a restore, so that an outage of S3 does not keep the messages offline.
-func (p *Plan) chooseBucket(machines []Machine, replaced *Plan) (notes []string, _ error) {
+func (p *Plan) chooseBucket(machines []Machine, replaced *Plan) (notes []string) {
 	info, err := commonBucket(machines)
 	switch {
-	case err != nil && p.isRecovery():
+	case err != nil && p.LeaveInBucket: // like every recovery in place
 		notes = append(notes, fmt.Sprintf("WARNING: %v, so the attachments in the bucket are neither checked nor restored", err))
-	case err != nil && p.LeaveInBucket:
-		return nil, chat.Plain(op, chat.Invalid, fmt.Sprintf("%v, so the attachments in the bucket may be lost: correct that, or omit --leave-in-bucket", err), nil)
 	case err != nil:
 		notes = append(notes, fmt.Sprintf("WARNING: %v, so all attachments are restored onto the nodes' disks: "+
 			"correct that to restore the large ones into the bucket", err))
@@ -193,7 +191,7 @@ func (p *Plan) chooseBucket(machines []Machine, replaced *Plan) (notes []string,
 	default:
 		notes = append(notes, replaced.leftInBucket(errBucketChanged).Error())
 	}
-	return notes, nil
+	return notes
 }
 
 // explainBucket says why large attachments do not all end up in a usable bucket, or returns "".

@@ -193,8 +193,9 @@ func TestLeavingAttachmentsInALostBucket(t *testing.T) {
 		return true
 	})
 	o.DataDir = t.TempDir()
-	if _, err := m.restore(o); err == nil || !strings.Contains(err.Error(), "InvalidAccessKeyId") {
-		t.Errorf("with wrong credentials, the error is %v", err)
+	r, err := m.restore(o)
+	if notes := strings.Join(r.Notes, "\n"); err != nil || !strings.Contains(notes, "InvalidAccessKeyId") || !strings.Contains(notes, "neither checked") {
+		t.Errorf("with wrong credentials, got the notes %q and the error %v, want a warning", notes, err)
 	}
 }
 

@@ -132,8 +132,6 @@ func (p *Plan) placeAlone(ctx context.Context, src Source, m Machine) (notes []s
 	if err := sortFiles(ctx, src, &p.From, m.Bucket, p.LeaveInBucket); err != nil {
 		return nil, err
 	}
-	if notes, err = p.chooseBucket([]Machine{m}, nil); err != nil {
-		return nil, err
-	}
+	notes = p.chooseBucket([]Machine{m}, nil)
 	return notes, p.place([]Machine{m}, 1)
 }

@@ -21,8 +21,9 @@ type coordinator struct {
 	nodes    []caller
 	machines []Machine // of the nodes
 
-	acceptLoss bool
-	showLosses func([]Loss) error
+	acceptLoss   bool
+	recordedLoss bool // a journal has a loss, so a repaired backup makes no difference
+	showLosses   func([]Loss) error
 
 	// These fields are nil for [Build].
 	spec    *Spec

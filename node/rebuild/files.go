@@ -160,7 +160,8 @@ var errNotInBucket = errors.New("it lacks attachments that are not in the S3 buc
 
 // isLost reports whether an error means that the source has no intact copy of a file.
 func isLost(err error) bool {
-	return errors.Is(err, fs.ErrNotExist) || errors.Is(err, io.EOF) || chat.CodeOf(err) == chat.Corrupt
+	isDamaged := backup.IsDamage(err) || chat.CodeOf(err) == chat.Corrupt
+	return isDamaged || errors.Is(err, fs.ErrNotExist) || errors.Is(err, io.EOF)
 }
 
 // restoreContent puts an attachment into the bucket if it can, and otherwise onto the node. Without an error, it is counted in the report.

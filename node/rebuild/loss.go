@@ -1,6 +1,7 @@
 package rebuild
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -22,7 +23,8 @@ import (
 // Damage is the result of salvaging an old Raft group.
 type Damage struct {
 	Causes []string
-	Losses []Loss // empty if other objects make up for the damaged ones
+	Losses []Loss    // empty if other objects make up for the damaged ones
+	Since  time.Time // the start of the restore point's full backup; a slot that another group has handed over is at least that recent
 }
 
 // Loss describes data that was backed up, but that a damaged backup cannot supply. It concerns either slots or attachments.
@@ -71,7 +73,7 @@ func (l *Loss) Settings() (names []string) {
 	return names
 }
 
-// lossesIn returns the losses that concern the given slots.
+// lossesIn returns the parts of the losses that concern the given slots.
 func (d *Damage) lossesIn(owned func(shard.Slot) bool) (all []Loss) {
 	for _, loss := range d.Losses {
 		var slots SlotRanges
@@ -81,7 +83,7 @@ func (d *Damage) lossesIn(owned func(shard.Slot) bool) (all []Loss) {
 			}
 		}
 		if slots.Len() > 0 {
-			loss.Slots = slots
+			loss.Slots, loss.Affected, loss.AtRisk = slots, loss.Affected.in(&slots.SlotSet), loss.AtRisk.in(&slots.SlotSet)
 			all = append(all, loss)
 		}
 	}
@@ -130,9 +132,11 @@ func KnownLosses(ctx context.Context, point *backup.Point) (losses []Loss, notes
 		if err != nil {
 			return nil, nil, err
 		}
-		damage := damageOf(g, salvaged)
-		mapped := slices.Contains(owners, g) // otherwise the group is newer than the placement map
-		found := damage.lossesIn(func(s shard.Slot) bool { return owners[s] == g || !mapped })
+		damage := damageOf(point, g, salvaged)
+		found := damage.lossesIn(func(s shard.Slot) bool { return owners[s] == g })
+		if isNew := !slices.Contains(owners, g); isNew && len(damage.Losses) > 0 { // only the logs show which slots have moved to it
+			found = []Loss{{Group: g, After: cmp.Or(damage.Losses[0].After, damage.Since), Causes: damage.Causes}}
+		}
 		if len(found) == 0 && len(damage.Causes) > 0 {
 			notes = append(notes, damage.detourNote(g))
 		}
@@ -153,7 +157,7 @@ func (p *Plan) wasRepaired(now *Origin) bool {
 
 // announceKnownLosses shows in a dry run what the catalog says will be lost. A real run only warns, because it can say more after loading.
 func (c *coordinator) announceKnownLosses(context.Context) error {
-	losses := slices.DeleteFunc(c.opened[0].Losses, func(l Loss) bool {
+	losses := slices.DeleteFunc(slices.Clone(c.opened[0].Losses), func(l Loss) bool {
 		findings := c.plan.Findings
 		usesBackup := int(l.Group) < len(findings) && findings[l.Group].FromBackup
 		return c.plan.isRecovery() && !usesBackup
@@ -175,12 +179,16 @@ func (c *coordinator) collectDamage() {
 		if damage == nil {
 			continue
 		}
-		// If a slot comes from an earlier state of another group, it has moved since, and its later writes were in a damaged group.
 		losses := damage.lossesIn(func(s shard.Slot) bool {
 			from := &c.claims[s].Holder
 			isOwnPiece := slices.ContainsFunc(c.surveys[i].Copies, func(one SlotCopy) bool { return one.Holder == *from && one.Slots.Has(s) })
-			return from.Group == g || from.Until != 0 || isOwnPiece
+			return from.Group == g || isOwnPiece
 		})
+		// If a slot comes from the moment at which another group handed it over, its later writes may have been in the damaged group.
+		for _, loss := range damage.lossesIn(func(s shard.Slot) bool { return c.claims[s].Group != g && c.claims[s].Until != 0 }) {
+			loss.After = cmp.Or(loss.After, damage.Since)
+			losses = append(losses, loss)
+		}
 		if len(losses) == 0 {
 			c.report.Notes = append(c.report.Notes, damage.detourNote(g))
 		}
@@ -205,9 +213,9 @@ func (c *coordinator) confirmLosses(ctx context.Context) error {
 // checkBackupWasRightChoice stops a recovery that has preferred a damaged backup to a surviving replica, which may lack less.
 func (c *coordinator) checkBackupWasRightChoice() error {
 	for _, loss := range c.report.Losses {
-		if slices.Contains(c.plan.From.Superseded, loss.Group) {
-			return refusal(chat.Corrupt, "the backup of Raft group %d is damaged (%s), and an older replica of that group has survived.\n"+
-				"Run chatnode backup verify, which marks the damage, and then start the recovery over. It will use that replica",
+		if last, survives := c.plan.From.Superseded[loss.Group]; survives && loss.After.Before(last) {
+			return refusal(chat.Corrupt, "the backup of Raft group %d is damaged (%s), and a replica of that group has survived that lacks less.\n"+
+				"To use that replica, start the recovery over, either without --backup or after chatnode backup verify has marked the damage",
 				loss.Group, strings.Join(loss.Causes, "; "))
 		}
 	}
@@ -252,6 +260,10 @@ func (c *coordinator) confirm(losses []Loss) error {
 	}
 	if err := c.showLosses(losses); err != nil {
 		return err
+	}
+	if c.recordedLoss && !c.acceptLoss {
+		return chat.Plain(op, chat.Corrupt, "an earlier run of this command has accepted the losses listed above: "+
+			"add --accept-loss to go on, or --start-over if the backup has been repaired since", nil)
 	}
 	return CheckConsent(losses, c.acceptLoss)
 }

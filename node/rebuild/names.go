@@ -23,6 +23,15 @@ type Names struct {
 	Truncated     bool          `json:"truncated,omitempty"` // a list has more than 10,000 entries
 }
 
+// in returns a copy with the names that belong to some slots.
+func (n *Names) in(slots *shard.SlotSet) Names {
+	return Names{inSlots(n.Conversations, slots), inSlots(n.Users, slots), n.Truncated}
+}
+
+func inSlots[ID ~string](ids []ID, slots *shard.SlotSet) []ID {
+	return slices.DeleteFunc(slices.Clone(ids), func(id ID) bool { return !slots.Has(shard.SlotOf(string(id))) })
+}
+
 func (n *Names) addUser(u chat.UserID) {
 	switch at, has := slices.BinarySearch(n.Users, u); {
 	case has:
@@ -123,16 +132,6 @@ func (n *nameSet) minus(other *nameSet) *nameSet {
 
 // in lists the names that belong to some slots.
 func (n *nameSet) in(slots *shard.SlotSet) Names {
-	convs, users := sortedIn(n.convs, slots), sortedIn(n.users, slots)
+	convs, users := inSlots(slices.Sorted(maps.Keys(n.convs)), slots), inSlots(slices.Sorted(maps.Keys(n.users)), slots)
 	return Names{convs[:min(len(convs), namesMax)], users[:min(len(users), namesMax)], max(len(convs), len(users)) > namesMax}
-}
-
-func sortedIn[ID ~string](set map[ID]bool, slots *shard.SlotSet) (ids []ID) {
-	for id := range set {
-		if slots.Has(shard.SlotOf(string(id))) {
-			ids = append(ids, id)
-		}
-	}
-	slices.Sort(ids)
-	return ids
 }

@@ -49,12 +49,13 @@ type OldCluster struct {
 	Map      *shard.Map // the latest placement map in the directories
 	Findings []Finding  // indexed by Raft group, starting with the meta group
 
-	options RecoveryOptions
-	backup  *Origin // nil without a backup
-	inPlace bool    // the directories are on the nodes of the new cluster, so this cannot serve as a Source
-	dirs    []*oldDir
-	usable  [][]*replica // of each group, beginning with the chosen one; nil if there is none
-	origin  Origin
+	options      RecoveryOptions
+	backup       *Origin // nil without a backup
+	backupLosses []Loss  // see [KnownLosses]
+	inPlace      bool    // the directories are on the nodes of the new cluster, so this cannot serve as a Source
+	dirs         []*oldDir
+	usable       [][]*replica // of each group, beginning with the chosen one; nil if there is none
+	origin       Origin
 }
 
 // oldDir is one surviving data directory.
@@ -70,6 +71,9 @@ type oldDir struct {
 func OpenOldCluster(ctx context.Context, options RecoveryOptions) (*OldCluster, error) {
 	c := &OldCluster{options: options}
 	err := c.open()
+	if point := pointOf(options.Backup); err == nil && point != nil {
+		c.backupLosses, _, err = KnownLosses(ctx, point)
+	}
 	if err == nil {
 		err = c.choose(ctx)
 	}
@@ -181,12 +185,13 @@ func (c *OldCluster) choose(ctx context.Context) error {
 	o := &c.origin
 	o.Name, o.Cluster, o.Groups, o.Level = "directories", c.Map.Cluster, len(c.Map.Groups)-1, max(o.Level, fsm.Level(c.Map.Level))
 	o.follow(c.Map)
+	o.Superseded = map[shard.GroupID]time.Time{}
 	for g := 1; g <= o.Groups; g++ { // the new cluster creates its own meta group
 		var size OldSize
 		switch f, b := &c.Findings[g], c.backup; {
 		case c.backupHasMore(f):
 			if !f.Lost() {
-				o.Superseded = append(o.Superseded, f.Group)
+				o.Superseded[f.Group] = f.Last
 			}
 			c.usable[g], f.From, f.FromBackup, f.Index, f.Last = nil, "", true, 0, b.Until
 			size = OldSize{Rows: b.Bytes / uint64(b.Groups), Files: b.FileBytes / uint64(b.Groups), Disk: b.sizes(b.Groups)[g-1]}
@@ -218,8 +223,9 @@ func (c *OldCluster) backupHasMore(f *Finding) bool {
 	if !inBackup || f.Complete {
 		return false
 	}
-	backupIsNewer := !f.Last.IsZero() && c.backup.Until.After(f.Last.Add(backupLead))
-	return f.Lost() || backupIsNewer && !slices.Contains(c.backup.Damaged, f.Group)
+	isNewer := func(t time.Time) bool { return !f.Last.IsZero() && t.After(f.Last.Add(backupLead)) }
+	losesMore := func(l Loss) bool { return l.Group == f.Group && !isNewer(l.After) }
+	return f.Lost() || isNewer(c.backup.Until) && !slices.ContainsFunc(c.backupLosses, losesMore)
 }
 
 // Startable reports whether the old cluster would work if the nodes of these directories were started.

@@ -52,7 +52,7 @@ func (c *coordinator) survey(ctx context.Context) error {
 func (c *coordinator) assignSlots(results []Result) {
 	c.surveys = make([]Survey, len(results))
 	for i := range results {
-		c.surveys[i] = results[i].Survey
+		c.surveys[i], c.recordedLoss = results[i].Survey, c.recordedLoss || results[i].hasRecordedLoss()
 		c.level = max(c.level, c.surveys[i].Level)
 	}
 	c.claims = newClaims(&c.plan.From, c.surveys)
@@ -220,7 +220,7 @@ func (c *coordinator) restoreAttachments(ctx context.Context) error {
 	for i := range results {
 		c.report.add(&results[i].Files)
 		if loss := results[i].FileLoss; loss != nil {
-			losses = append(losses, *loss)
+			losses, c.recordedLoss = append(losses, *loss), c.recordedLoss || results[i].hasRecordedLoss()
 		}
 	}
 	c.report.Losses = append(c.report.Losses, losses...)

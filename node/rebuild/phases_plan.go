@@ -145,7 +145,8 @@ func (c *coordinator) checkNoPlanBut(cluster string) error {
 
 // examineOldCluster sets c.old from the abandoned data on all nodes, and shows the operator the findings.
 func (c *coordinator) examineOldCluster(ctx context.Context) error {
-	old := &OldCluster{options: RecoveryOptions{RolledBack: c.spec.RolledBack, Prefer: c.spec.Prefer}, backup: c.opened[0].From, inPlace: true}
+	old := &OldCluster{options: RecoveryOptions{RolledBack: c.spec.RolledBack, Prefer: c.spec.Prefer}, inPlace: true}
+	old.backup, old.backupLosses = c.opened[0].From, c.opened[0].Losses
 	for node, o := range c.opened {
 		if o.OldDir != nil {
 			info := *o.OldDir
@@ -203,11 +204,7 @@ func (c *coordinator) newPlan() (*Plan, error) {
 	if c.spec.Recover {
 		plan.keepOldReplicas(c.old, c.self.Replicas)
 	}
-	notes, err := plan.chooseBucket(c.machines, first.Plan)
-	if err != nil {
-		return nil, err
-	}
-	if err := c.events.sendNotes(notes); err != nil {
+	if err := c.events.sendNotes(plan.chooseBucket(c.machines, first.Plan)); err != nil {
 		return nil, err
 	}
 	if err := plan.place(c.machines, c.self.Replicas); err != nil {

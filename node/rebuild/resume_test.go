@@ -117,7 +117,7 @@ func TestResumedRestores(t *testing.T) {
 	for _, name := range slices.Backward(increments[len(increments)-2:]) {
 		check(t, os.Remove(name))
 	}
-	w.wantFailure(spec, chat.Conflict, "backups have been removed")
+	w.wantFailure(spec, chat.Conflict, "put back any that were removed")
 
 	// The disks have room for one restore, but not for two.
 	spec.StartOver, spec.DryRun = true, true

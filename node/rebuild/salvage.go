@@ -46,7 +46,7 @@ func (b *builder) surveyPieces(ctx context.Context, g shard.GroupID, effort back
 	if err != nil {
 		return Survey{}, err
 	}
-	out := Survey{Damage: damageOf(g, salvaged)}
+	out := Survey{Damage: damageOf(b.point, g, salvaged)}
 	restored, missing := newNameSet(), newNameSet()
 	for i := range salvaged.Pieces {
 		piece := &salvaged.Pieces[i]
@@ -141,8 +141,8 @@ func dropSlots(state *store.GroupState, slots *shard.SlotSet) error {
 }
 
 // damageOf describes the result of a salvage, without names.
-func damageOf(g shard.GroupID, s *backup.Salvaged) *Damage {
-	d := &Damage{Causes: s.Causes}
+func damageOf(point *backup.Point, g shard.GroupID, s *backup.Salvaged) *Damage {
+	d := &Damage{Causes: s.Causes, Since: point.Base.Started}
 	for i := range s.Pieces {
 		piece := &s.Pieces[i]
 		if piece.Complete || piece.Slots.Len() == 0 {

@@ -36,8 +36,10 @@ type Origin struct {
 	DiskBytes []uint64        // the space that each group needs, starting with group 1; nil means an equal share of Bytes
 	FileBytes uint64
 
-	Damaged    []shard.GroupID `json:",omitempty"` // Raft groups whose backup is known to have damaged objects
-	Superseded []shard.GroupID `json:",omitempty"` // Raft groups that come from the backup although an older replica has survived
+	Damaged []shard.GroupID `json:",omitempty"` // Raft groups whose backup is known to have damaged objects
+
+	// Superseded has the Raft groups that come from the backup although an older replica has survived, with the time of its last entry.
+	Superseded map[shard.GroupID]time.Time `json:",omitempty"`
 
 	// These fields come from a recent placement map.
 	Slots       []shard.GroupID // the Raft group of each slot; nil means [shard.Spread]

@@ -55,6 +55,8 @@ func (r *Result) hasLoss() bool {
 	return r.FileLoss != nil || r.Survey.Damage != nil && len(r.Survey.Damage.Losses) > 0
 }
 
+func (r *Result) hasRecordedLoss() bool { return r.Earlier && r.hasLoss() }
+
 // Survey describes an old Raft group.
 type Survey struct {
 	Level  fsm.Level

@@ -89,6 +89,9 @@ func (pt *Point) LaterDeletions(ctx context.Context) (*Deletions, error) {
 			d.warnings = append(d.warnings, reappearsText(shard.GroupID(i+1), g.until, g.broken))
 		}
 	}
+	for _, g := range newest.OpenGaps {
+		d.warnings = append(d.warnings, reappearsText(g, newest.groups[g-1].until, errGap))
+	}
 	if newest.Base != pt.Base || newest.Increments > 0 {
 		d.newest = newest
 	}

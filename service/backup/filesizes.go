@@ -3,9 +3,8 @@ package backup
 import (
 	"context"
 	"crypto/sha256"
+	"math/big"
 	"strings"
-
-	"github.com/cespare/xxhash/v2"
 )
 
 // encryptionOverhead is an upper bound of what encryption has added to an object. The header grows with the number of recipients.
@@ -18,14 +17,19 @@ func (pt *Point) LargeFileBytes(ctx context.Context, from int64) (uint64, error)
 		return 0, nil
 	}
 	sizes := fileSizes{from: from, encrypted: pt.Base.Key != nil || len(pt.keys) > 1}
-	seen := map[uint64]bool{} // the walk may visit an object twice; hashes, because there may be many millions of names
+	var seen big.Int // a bit for each object, because the walk may visit one twice
 	err := pt.repo.objects.walk(ctx, filesDir, func(o object) error {
-		referenced, err := pt.files.has(ctx, pt.repo, o.name)
-		if key := xxhash.Sum64String(o.name); referenced && !seen[key] {
-			seen[key] = true
-			sizes.add(o)
+		switch number, referenced, err := pt.files.find(ctx, pt.repo, o.name); {
+		case !referenced:
+			return err
+		case number < 0:
+		case seen.Bit(number) == 0:
+			seen.SetBit(&seen, number, 1)
+		default:
+			return nil
 		}
-		return err
+		sizes.add(o)
+		return nil
 	})
 	return sizes.largeBytes(pt.Files), err
 }

@@ -205,7 +205,7 @@ func (p *Repository) planFromEither(ctx context.Context, c *Catalog, i int, at t
 		if !f.hasManifest() {
 			break
 		}
-		if other, err := p.planFrom(ctx, c, f, at); err == nil && other.broken() == nil {
+		if other, err := p.planFrom(ctx, c, f, at); err == nil && other.broken() == nil && len(other.OpenGaps) == 0 {
 			return other, nil
 		}
 		break

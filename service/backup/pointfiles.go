@@ -37,8 +37,8 @@ func (f *pointFiles) addNames(names []string) {
 	}
 }
 
-// has reports whether a backup has stored the object.
-func (f *pointFiles) has(ctx context.Context, p *Repository, name string) (bool, error) {
+// find reports whether a backup has stored the object. If that is certain, it also returns a number that no other object has, and otherwise -1.
+func (f *pointFiles) find(ctx context.Context, p *Repository, name string) (number int, stored bool, _ error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for ; len(f.lists) > 0; f.lists = f.lists[1:] {
@@ -47,7 +47,7 @@ func (f *pointFiles) has(ctx context.Context, p *Repository, name string) (bool,
 			return nil
 		})
 		if err != nil && !isCorruption(err) {
-			return false, err
+			return -1, false, err
 		}
 		f.unsure = f.unsure || err != nil
 	}
@@ -55,8 +55,10 @@ func (f *pointFiles) has(ctx context.Context, p *Repository, name string) (bool,
 		slices.Sort(f.hashes)
 		f.sorted = true
 	}
-	_, found := slices.BinarySearch(f.hashes, xxhash.Sum64String(name))
-	return found || f.unsure, nil
+	if at, found := slices.BinarySearch(f.hashes, xxhash.Sum64String(name)); found {
+		return at, true, nil
+	}
+	return -1, f.unsure, nil
 }
 
 // OpenFile opens an attachment or its preview. It returns [fs.ErrNotExist] if the backups never contained the file, and an error with the
@@ -76,7 +78,7 @@ func (pt *Point) OpenFile(ctx context.Context, c files.Copy) (io.ReadCloser, err
 		}
 	}
 	for _, s := range pt.salts {
-		if stored, err := pt.files.has(ctx, pt.repo, s.nameOf(c)); err != nil {
+		if _, stored, err := pt.files.find(ctx, pt.repo, s.nameOf(c)); err != nil {
 			return nil, err
 		} else if stored {
 			return nil, asCorrupt(damagef(s.nameOf(c), "is missing"))

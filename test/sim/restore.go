@@ -253,7 +253,8 @@ func (r *restoring) awaitHealthy(ctx context.Context) error {
 		s, err := operator.Status(ctx)
 		isUnexpected := func(reason string) bool { return r.Degraded == "" || !strings.Contains(reason, r.Degraded) }
 		isAsExpected := s.Health == "healthy" || len(s.Reasons) > 0 && !slices.ContainsFunc(s.Reasons, isUnexpected)
-		if err == nil && (!isAsExpected || len(s.Nodes) != len(r.Nodes) || len(operator.Nodes()) != len(r.Nodes)) {
+		hasAllNodes := len(s.Nodes) == len(r.Nodes) && len(operator.Nodes()) == len(r.Nodes)
+		if err == nil && (!isAsExpected || !hasAllNodes) {
 			err = fmt.Errorf("it is %s with %d nodes: %q", s.Health, len(s.Nodes), s.Reasons)
 		}
 		return err

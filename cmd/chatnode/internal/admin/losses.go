@@ -42,6 +42,9 @@ func lossLines(l *rebuild.Loss) []string {
 	}
 	where := fmt.Sprintf("LOSS in Raft group %d", l.Group)
 	inSlots := fmt.Sprintf("%s, in %d of the cluster's %d slots", where, l.Slots.Len(), shard.Slots)
+	if l.Slots.Len() == 0 {
+		inSlots = where + ", which was added after the last full backup"
+	}
 	switch {
 	case l.Attachments > 0:
 		lines = append(lines, fmt.Sprintf("%s: %d attachments cannot be restored", where, l.Attachments))

@@ -88,7 +88,11 @@ func (a *app) restore(cmd *cobra.Command, dest string, f *restoreFlags, acceptLo
 	var o rebuild.Options
 	hasTarget := !f.dryRun || cmd.Flags().Changed("data-dir") // a dry run needs no settings otherwise
 	if hasTarget {
-		if o, err = a.rebuildOptions(cmd); err != nil {
+		switch o, err = a.rebuildOptions(cmd); {
+		case err != nil && f.dryRun:
+			a.noteBackup("cannot estimate the disk space: " + humanize.Of(err))
+			hasTarget = false
+		case err != nil:
 			return err
 		}
 	}
