@@ -55,7 +55,7 @@ func (w *waitingRoom) newParticipant(record func() (shard.Node, error)) *rebuild
 	options.DataDir, options.Logger, options.Free = n.dir.Path(), n.log, n.free
 	return &rebuild.Participant{
 		Options: options, Dir: n.dir, Replicas: n.cfg.Cluster.Replicas,
-		WhileWaiting: w.bootstrapper.WhileWaiting, Committed: w.bootstrapper.Restored, Canceled: w.bootstrapper.Restored,
+		WhileWaiting: w.bootstrapper.WhileWaiting, Decided: w.bootstrapper.Restored,
 		Abandon: n.cfg.Cluster.Abandon, Record: record,
 		BelongsTo: func(ctx context.Context, addr, cluster string) (same, other bool) {
 			own, err := record()

@@ -17,7 +17,7 @@ import (
 //
 //   - If the directory belongs to that cluster, its data moves to [AbandonedDir], and the node is then like a new one.
 //   - If the setting is withdrawn before a restore or recovery has begun, the data moves back. So it does after [FinishCancel].
-//   - If it is withdrawn after the node has become part of a restored cluster, the data is deleted.
+//   - If it is withdrawn after the node has become part of a restored cluster, the data is deleted; but see [keepAbandoned].
 //
 // A crash at any point leaves one of the states of [dirState], from which the next call continues.
 func Abandon(on store.Disk, path, setting string, log *slog.Logger) (err error) {
@@ -58,14 +58,19 @@ func Abandon(on store.Disk, path, setting string, log *slog.Logger) (err error) 
 			return takeBack(dir, log)
 		}
 	case dirReplaced:
-		if namesCurrent {
+		switch {
+		case namesCurrent:
 			return refuseSecondCluster(status, aside)
-		}
-		if !namesAbandoned {
+		case namesAbandoned:
+			warnOfKeptData(log, aside, "remove cluster.abandon and restart the node to delete it")
+		case setting != "":
+			warnOfKeptData(log, aside, "cluster.abandon names neither that cluster nor the current one: correct it, or remove it to delete the data")
+		case exists(on, aside, keepFile):
+			warnOfKeptData(log, aside, "to return to it, set cluster.discard to "+status.current+" on all nodes; otherwise delete the directory")
+		default:
 			log.Info("deleting the data of the abandoned cluster", "cluster", status.abandoned, "dir", aside)
 			return discardAbandoned(dir)
 		}
-		warnOfKeptData(log, aside, "remove cluster.abandon and restart the node to delete it")
 	case dirTwoClusters:
 		if namesCurrent {
 			return refuseSecondCluster(status, aside)
@@ -84,6 +89,14 @@ func Abandon(on store.Disk, path, setting string, log *slog.Logger) (err error) 
 
 // HasAbandoned reports whether the directory contains data that [Abandon] has set aside.
 func HasAbandoned(dir *store.Dir) bool { return exists(dir.Disk(), dir.Join(AbandonedDir)) }
+
+// canReturn reports whether the data in [AbandonedDir] still has its identity, state and Raft log. An operator who is short of space may have
+// deleted some of them.
+func canReturn(dir *store.Dir) bool {
+	on, aside := dir.Disk(), dir.Join(AbandonedDir)
+	_, hasIdentity := store.IdentityAt(on, aside)
+	return hasIdentity && exists(on, aside, stateDir) && existsAny(on, aside, segmentDir, pebbleDir, boltDir)
+}
 
 // Abandoned describes the data that [Abandon] has set aside.
 type Abandoned struct {

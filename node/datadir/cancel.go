@@ -5,10 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"path/filepath"
 	"slices"
 
 	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/internal/permanent"
+	"github.com/chatnode/chatnode/service/files"
 	"github.com/chatnode/chatnode/shard/store"
 )
 
@@ -50,7 +52,7 @@ type Settings struct {
 // FinishCancel deletes what a canceled restore or recovery has written to a data directory that is not open. [Abandon] must follow, and
 // moves the old data back. Apart from [Cancel], two changes of the settings cancel:
 //
-//   - cluster.abandon is withdrawn, and the directory proves that the new cluster was never created.
+//   - cluster.abandon is withdrawn, and the directory proves that the new cluster was never created, and has no [Restoring.Obstacle].
 //   - cluster.discard names the new cluster.
 func FinishCancel(on store.Disk, path string, s Settings, log *slog.Logger) (err error) {
 	on = on.OrLocal()
@@ -63,7 +65,7 @@ func FinishCancel(on store.Disk, path string, s Settings, log *slog.Logger) (err
 	}
 	defer func() { err = errors.Join(err, dir.Close()) }()
 
-	if err := cancelBySettings(dir, s); err != nil || !IsCanceling(dir) {
+	if err := cancelBySettings(dir, s, log); err != nil || !IsCanceling(dir) {
 		return err
 	}
 	log.Warn("deleting what the canceled restore or recovery has written", "data_dir", path)
@@ -83,37 +85,70 @@ func FinishCancel(on store.Disk, path string, s Settings, log *slog.Logger) (err
 }
 
 // cancelBySettings puts the directory into [dirCanceling] if the settings ask for that.
-func cancelBySettings(dir *store.Dir, s Settings) error {
+func cancelBySettings(dir *store.Dir, s Settings, log *slog.Logger) error {
 	status := statusOf(dir)
+	if s.Abandon != "" && ClusterIn(s.Abandon) == status.abandoned { // the next withdrawal is a new decision
+		if err := dir.Disk().RemoveAll(filepath.Join(dir.Join(AbandonedDir), keepFile)); err != nil {
+			return err
+		}
+	}
 	if status.current != "" {
-		return cancelMember(dir, status, s.Discard)
+		return cancelMember(dir, status, s, log)
 	}
 	record, err := ReadRestoring(dir)
 	if record == nil {
 		return err
 	}
-	withdrawn := s.Abandon == "" && status.abandoned != ""
 	discarded := s.Discard != "" && s.Discard == record.Cluster
-	if discarded || withdrawn && record.Uncommitted(dir) {
+	withdrawn := s.Abandon == "" && status.abandoned != ""
+	switch obstacle := record.Obstacle(dir); {
+	case discarded && record.lostOldData(dir):
+		return refuseDiscard(dir, record.Cluster)
+	case discarded:
 		return Cancel(dir)
+	case !withdrawn:
+		return nil
+	case obstacle != "":
+		log.Warn("cluster.abandon was withdrawn, but the node does not return to the old cluster: finish the restore or recovery", "reason", obstacle)
+	case record.Uncommitted(dir):
+		return Cancel(dir)
+	default:
+		log.Warn("cluster.abandon was withdrawn, but the new cluster may already exist, in which case this node joins it: "+
+			"to return to the old cluster then, stop all nodes, and start them with cluster.discard", "discard", record.Cluster)
 	}
-	return nil
+	return keepAbandoned(dir)
 }
 
 // cancelMember applies cluster.discard to a directory that belongs to a cluster. It deletes nothing unless there is old data to return to.
-func cancelMember(dir *store.Dir, status dirStatus, discard string) error {
-	canReturn := status.abandoned != "" && exists(dir.Disk(), dir.Join(AbandonedDir), stateDir)
+func cancelMember(dir *store.Dir, status dirStatus, s Settings, log *slog.Logger) error {
 	switch {
-	case discard == status.current && canReturn:
-		return markCanceled(dir, store.IdentityFile)
-	case discard == status.current:
-		return permanent.Error(fmt.Errorf("cluster.discard names this node's cluster, but %s has no data of an older cluster to return to: "+
-			"remove the setting to stay in cluster %s, or empty the data directory and files.dir to leave it", dir.Path(), status.current))
-	case discard != "" && canReturn: // if the node went on, it might delete the data to which the operator wants to return
-		return permanent.Error(fmt.Errorf("cluster.discard is %s, but this node belongs to cluster %s: "+
-			"set it to %[2]s to delete that cluster's data and return to cluster %s, or remove the setting", discard, status.current, status.abandoned))
+	case s.Discard == "":
+		return nil
+	case s.Discard != status.current:
+		log.Warn("ignoring cluster.discard, because this node belongs to another cluster: correct or remove the setting",
+			"discard", s.Discard, "cluster", status.current)
+		if status.state == dirReplaced && s.Abandon == "" { // the value may be mistyped
+			return keepAbandoned(dir)
+		}
+		return nil
+	case !canReturn(dir):
+		return refuseDiscard(dir, status.current)
 	}
-	return nil
+	if !exists(dir.Disk(), dir.Join(AbandonedDir), files.DefaultDir) && exists(dir.Disk(), s.FilesDir) {
+		log.Warn("the old cluster lacks the attachments that the discarded one has deleted, because they could not be kept, "+
+			"as when files.dir is on another file system: copy them back if you have a copy", "dir", s.FilesDir)
+	}
+	return markCanceled(dir, store.IdentityFile)
+}
+
+func refuseDiscard(dir *store.Dir, cluster string) error {
+	return permanent.Error(fmt.Errorf("cluster.discard names this node's cluster, but %s has no complete data of an older cluster to return to: "+
+		"remove the setting to stay in cluster %s, or empty the data directory and files.dir to leave it", dir.Path(), cluster))
+}
+
+// keepAbandoned stops [Abandon] from deleting the old data, because the operator may have withdrawn cluster.abandon in order to return to it.
+func keepAbandoned(dir *store.Dir) error {
+	return dir.ReplaceFile(filepath.Join(AbandonedDir, keepFile), nil)
 }
 
 // discardNewCluster deletes everything that would be in the way of the old data.

@@ -38,6 +38,22 @@ func begins(first string, building bool) change {
 	}
 }
 
+// records changes the saved record of a restore.
+func records(edit func(*Restoring)) change {
+	return func(d testDir) {
+		d.use(func(dir *store.Dir) {
+			record, err := ReadRestoring(dir)
+			d.check(err)
+			edit(record)
+			d.check(WriteRestoring(dir, *record))
+		})
+	}
+}
+
+func deletesTree(name string) change {
+	return func(d testDir) { d.check(os.RemoveAll(filepath.Join(d.path, name))) }
+}
+
 func cancels(d testDir) { d.use(func(dir *store.Dir) { d.check(Cancel(dir)) }) }
 
 func starts(s Settings) change { return func(d testDir) { d.check(d.start(s)) } }
@@ -51,6 +67,9 @@ func TestWaysBack(t *testing.T) {
 		creates("state/new.sst")(d)
 		joins(restored)(d)
 	}
+	begun, discards := begins("n1", true), Settings{Discard: restored}
+	rolledBack, hadOldData := records(func(r *Restoring) { r.RolledBack = true }), records(func(r *Restoring) { r.HadOldData = true })
+	withdrawnLate := []change{begins("n1", false), writes(planFile), starts(withdrawn), replaces}
 	for _, tt := range []struct {
 		name     string
 		history  []change
@@ -74,7 +93,15 @@ func TestWaysBack(t *testing.T) {
 		{name: "discarded", history: []change{replaces}, settings: Settings{Abandon: old, Discard: restored}, want: dirMember},
 		{name: "discarded and withdrawn", history: []change{replaces}, settings: Settings{Discard: restored}, want: dirMember},
 		{name: "discarded before joining", history: []change{begins("n2", false)}, settings: Settings{Discard: restored}, want: dirMember},
-		{name: "discards the wrong cluster", history: []change{replaces}, settings: Settings{Discard: old}, want: dirReplaced, refused: true},
+		{name: "discards the wrong cluster", history: []change{replaces}, settings: Settings{Discard: old}, want: dirReplaced},
+		{name: "a forgotten cluster.discard", history: []change{replaces}, settings: Settings{Abandon: old, Discard: "c-first-r"}, want: dirReplaced},
+		{name: "withdrawn without the state", history: []change{begun, deletesTree("abandoned/state")}, settings: withdrawn, want: dirRestoring},
+		{name: "withdrawn without the log", history: []change{begun, deletesTree("abandoned/log-segments")}, settings: withdrawn, want: dirRestoring},
+		{name: "withdrawn after a rollback", history: []change{begun, rolledBack}, settings: withdrawn, want: dirRestoring},
+		{name: "withdrawn too late", history: withdrawnLate, settings: withdrawn, want: dirReplaced},
+		{name: "withdrawn too late and discarded", history: withdrawnLate, settings: discards, want: dirMember},
+		{name: "discarded without the log", history: []change{replaces, deletesTree("abandoned/log-segments")}, settings: discards, want: dirReplaced, refused: true},
+		{name: "discarded after deleting everything", history: []change{begun, hadOldData, deletesTree(AbandonedDir)}, settings: discards, refused: true},
 		{
 			name: "discarded without the old data", history: []change{replaces, deletes("abandoned/state/old.sst"), deletes("abandoned/state")},
 			settings: Settings{Discard: restored}, want: dirReplaced, refused: true,
@@ -85,7 +112,7 @@ func TestWaysBack(t *testing.T) {
 			d := testDir{t, t.TempDir()}
 			joins(old)(d)
 			d.use(func(dir *store.Dir) { d.check(CopyIdentity(dir)) })
-			for _, happen := range append([]change{creates("state/old.sst"), creates("search/index"), abandons(old)}, tt.history...) {
+			for _, happen := range append([]change{creates("state/old.sst"), creates("log-segments/1"), creates("search/index"), abandons(old)}, tt.history...) {
 				happen(d)
 			}
 			if err := d.start(tt.settings); (err != nil) != tt.refused {
@@ -100,6 +127,20 @@ func TestWaysBack(t *testing.T) {
 				t.Errorf("the status is %+v, and the state has only the old data: %v", got, hasOnlyOldData)
 			}
 		})
+	}
+}
+
+// TestWithdrawnAgain sets cluster.abandon again after a withdrawal that has kept the old data. The next withdrawal deletes it.
+func TestWithdrawnAgain(t *testing.T) {
+	t.Parallel()
+	d := testDir{t, t.TempDir()}
+	for _, happen := range []change{
+		joins("c-old"), abandons("c-old"), begins("n2", false), starts(Settings{}), joins("c-new-r"), starts(Settings{Abandon: "c-old"}), starts(Settings{}),
+	} {
+		happen(d)
+	}
+	if got, want := d.status(), (dirStatus{dirMember, "c-new-r", ""}); got != want {
+		t.Errorf("the status is %+v, want %+v", got, want)
 	}
 }
 

@@ -106,7 +106,7 @@ func TestDirStates(t *testing.T) {
 		{name: "partly deleted while restoring", history: setAside(writes(restoringFile), deletes(oldIdentity)), want: dirStatus{state: dirRestoring}},
 		{
 			name: "restored", history: setAside(joins(restored)), want: dirStatus{dirReplaced, restored, old},
-			next: map[string]dirStatus{"": renewed, mistyped: renewed, empty: renewed}, refuses: restored,
+			next: map[string]dirStatus{"": renewed}, refuses: restored,
 		},
 		{name: "in an empty cluster", history: setAside(joins(empty)), want: dirStatus{dirTwoClusters, empty, old}, refuses: empty},
 		{

@@ -32,6 +32,7 @@ const (
 	damageFile       = "damaged"
 	canceledFile     = "restore.canceled" // see [Cancel]
 	spentFile        = "abandon.spent"    // see [SpentAbandon]
+	keepFile         = "keep"             // in AbandonedDir; see [keepAbandoned]
 )
 
 // clusterEntries lists the entries that belong to the directory's cluster, and that [Abandon] therefore moves. It leaves out the identity

@@ -51,13 +51,30 @@ type Restoring struct {
 	// Release 0.8.0 does not write these fields, so their zero values promise nothing.
 	Building      bool   `json:"building,omitempty"`        // the node has yet to report one of its replicas as complete
 	EmptyFilesDir string `json:"empty_files_dir,omitempty"` // the directory of the attachments, if it had none before the restore
+	HadOldData    bool   `json:"had_old_data,omitempty"`    // [AbandonedDir] existed when the restore began
+	RolledBack    bool   `json:"rolled_back,omitempty"`     // the operator has declared that data to be an older copy
+}
+
+// Obstacle returns why the node should not return to its old data unless the operator insists, or "".
+func (r *Restoring) Obstacle(dir *store.Dir) string {
+	switch {
+	case r.lostOldData(dir):
+		return "its old data has been deleted in part or in full, so what was restored or recovered may be the only copy"
+	case r.RolledBack:
+		return "its old data was declared --rolled-back, so it may lack acknowledged writes and must not run again"
+	}
+	return ""
+}
+
+func (r *Restoring) lostOldData(dir *store.Dir) bool {
+	return (r.HadOldData || HasAbandoned(dir)) && !canReturn(dir)
 }
 
 // Uncommitted reports whether the directory of this record proves that the new cluster has not been created, and cannot be without this node.
 // That takes complete replicas on all nodes, and then the bootstrap plan on the first node of the restore.
 func (r *Restoring) Uncommitted(dir *store.Dir) bool {
-	var plan struct{ Nodes []struct{ ID shard.NodeID } }
-	_ = json.Unmarshal(r.Plan, &plan) // an unreadable plan proves nothing
+	var plan struct{ Nodes []struct{ ID shard.NodeID } } // release 0.8.0 records this nowhere else; a test in package rebuild pins it
+	_ = json.Unmarshal(r.Plan, &plan)                    // an unreadable plan proves nothing
 	isFirst := len(plan.Nodes) > 0 && plan.Nodes[0].ID == r.Node
 	return (isFirst || r.Building) && !HasPlan(dir)
 }

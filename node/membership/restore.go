@@ -46,11 +46,15 @@ func (r *resolver) restoring() (*datadir.Restoring, error) {
 
 func restoreAdvice(r *datadir.Restoring) string {
 	if r.Cluster == "" {
-		return "this node has abandoned its cluster: run chatnode init with --recover or --restore, or with --cancel to return to that cluster; " +
+		return "this node has abandoned its cluster: run chatnode init with --recover or --restore, or with --cancel to return to that cluster " +
+			"unless its data was rolled back; " +
 			"if the other nodes already run a new cluster, empty this node's data directory, so that it can join them"
 	}
-	return "this node takes part in the restore of cluster " + r.Cluster + ": if chatnode init has stopped, run it again with the same options, " +
-		"or run chatnode init --cancel against this node to return to the old cluster"
+	advice := "this node takes part in the restore of cluster " + r.Cluster + ": if chatnode init has stopped, run it again with the same options"
+	if r.RolledBack {
+		return advice
+	}
+	return advice + ", or run chatnode init --cancel against this node to return to the old cluster"
 }
 
 // joinAdvice explains a peer that [resolver.mayJoin] has rejected, unless [restoreAdvice] does.

@@ -51,7 +51,7 @@ const (
 	bucketTries      = 22
 	bucketCheckTries = 3 // the operator is waiting for the result of the check
 
-	discardTimeout = 2 * time.Minute // after a cancellation, the old cluster is waiting to return
+	discardTimeout = silenceMax / 2 // canceled nodes restart after silenceMax, and the result must be sent before that
 )
 
 // retryS3 repeats an operation after temporary failures of S3.

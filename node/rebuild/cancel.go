@@ -1,6 +1,7 @@
 package rebuild
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -74,6 +75,9 @@ func (c *coordinator) cancelAll(ctx context.Context) (*Cancellation, error) {
 	}
 	k.findClusters(ctx)
 	if err := k.checkNoNewCluster(); err != nil {
+		return nil, err
+	}
+	if err := k.checkNoObstacle(); err != nil {
 		return nil, err
 	}
 	if err := k.checkRuledOut(func(p *sighting) bool { return p.standing.Uncommitted }); err != nil {
@@ -194,6 +198,21 @@ func errTooLate(cluster string) error {
 	return chat.Plain(op, chat.Conflict, fmt.Sprintf("cluster %s has already been created, so nothing was changed: "+DiscardAdvice, cluster, cluster), nil)
 }
 
+// checkNoObstacle returns an error if a node should not return to its old data, unless the operator insists.
+func (k *canceler) checkNoObstacle() error {
+	var obstacles []string
+	for _, w := range k.waiting() {
+		if s := w.standing; s.Obstacle != "" {
+			obstacles = append(obstacles, fmt.Sprintf("node %s cannot safely return, because %s", s.Node.ID, s.Obstacle))
+		}
+	}
+	if len(obstacles) == 0 || k.spec.Force {
+		return nil
+	}
+	return chat.Plain(op, chat.Conflict, strings.Join(obstacles, "; ")+". Nothing was changed: finish the restore or recovery, "+
+		"or repeat it with --start-over. To cancel anyway, start all nodes, and add --force", nil)
+}
+
 // checkRuledOut returns an error if a waiting node has a plan that may have been committed. `proves` selects the nodes that vouch for their
 // own plans.
 func (k *canceler) checkRuledOut(proves func(*sighting) bool) error {
@@ -265,7 +284,9 @@ func (k *canceler) result() *Cancellation {
 			}
 		}
 		if !p.canceled && p.serves == "" {
-			_, n.Error, _ = strings.Cut(humanize.Of(p.err), ": ") // the rest is advice for a restore
+			text := humanize.Of(p.err)
+			_, cause, _ := strings.Cut(text, ": ") // what precedes it is advice for a restore
+			n.Error = cmp.Or(cause, text, "it did not answer")
 		}
 		out.Nodes = append(out.Nodes, n)
 	}

@@ -25,6 +25,12 @@ func (c *coordinator) warnOfHistory() error {
 			return err
 		}
 	}
+	canCancel := len(lastWrites) > 0 && !c.spec.RolledBack
+	for _, o := range c.opened {
+		if _, known := lastWrites[o.Abandons]; !known && o.Abandons != "" { // the node's disk has been emptied
+			lastWrites[o.Abandons] = time.Time{}
+		}
+	}
 	first := c.opened[0]
 	c.warnings = first.Nested
 	if !c.spec.Recover { // a recovery refuses to mix clusters, and uses the backup only where it is newer
@@ -37,7 +43,7 @@ func (c *coordinator) warnOfHistory() error {
 	for _, warning := range c.warnings {
 		notes = append(notes, "WARNING: "+warning)
 	}
-	if len(lastWrites) > 0 {
+	if canCancel {
 		notes = append(notes, "if that is a mistake, stop this command and run chatnode init --cancel; the old data is still intact")
 	}
 	return c.events.sendNotes(notes)
@@ -53,9 +59,12 @@ func historyWarnings(from *Origin, at time.Time, lastWrites map[string]time.Time
 		last := lastWrites[cluster]
 		switch {
 		case cluster != from.Cluster:
-			warnings = append(warnings, fmt.Sprintf("the backup is of cluster %s and ends at %s, but the nodes have abandoned another cluster, %s, "+
-				"whose data was last written at %s: nothing that was written to %[3]s is restored",
-				from.Cluster, backup.FormatTime(from.Until), cluster, backup.FormatTime(last)))
+			written := ""
+			if !last.IsZero() {
+				written = ", whose data was last written at " + backup.FormatTime(last)
+			}
+			warnings = append(warnings, fmt.Sprintf("the backup is of cluster %s and ends at %s, but the nodes have abandoned another cluster, %s%s: "+
+				"nothing that was written to %[3]s is restored", from.Cluster, backup.FormatTime(from.Until), cluster, written))
 		case at.IsZero() && last.After(from.Until.Add(backupLead)):
 			warnings = append(warnings, fmt.Sprintf("the backup ends at %s, but the abandoned data of cluster %s was last written %s later, at %s: "+
 				"if that data is intact, returning to it or recovering it with chatnode init --recover loses less",

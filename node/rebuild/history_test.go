@@ -38,6 +38,17 @@ func TestHistoryWarnings(t *testing.T) {
 	}
 }
 
+// TestEmptiedDisks restores onto an empty node whose cluster.abandon names a later cluster than the backup's.
+func TestEmptiedDisks(t *testing.T) {
+	c := newTea(t)
+	c.increment()
+	w := &waiting{t: t, dirs: map[string]string{"a:1": t.TempDir()}, capacity: 1 << 30, abandon: "c-later-r/2"}
+	last, _ := w.run(Spec{Dest: c.place.String(), DryRun: true})
+	if got := strings.Join(last.Outcome.Warnings, "\n"); !strings.Contains(got, "another cluster, c-later-r: nothing") {
+		t.Errorf("the warnings are %q", got)
+	}
+}
+
 // TestNestedDestination restores onto empty nodes from a destination that has the backups of a later cluster in a subdirectory.
 func TestNestedDestination(t *testing.T) {
 	c := newTea(t)

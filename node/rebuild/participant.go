@@ -42,10 +42,8 @@ type Participant struct {
 	BelongsTo func(ctx context.Context, addr, cluster string) (same, other bool)
 	// WhileWaiting calls fn while the node can neither join nor create a cluster. It fails if the node has done so.
 	WhileWaiting func(ctx context.Context, fn func() error) error
-	// Committed is called after the bootstrap plan has been written.
-	Committed func()
-	// Canceled is called after [datadir.Cancel], when the node should restart.
-	Canceled func()
+	// Decided is called after the bootstrap plan has been written, and after [datadir.Cancel], so that the node stops waiting.
+	Decided func()
 
 	mu        wake.Mutex // guards the fields below; held while a session opens, begins and ends
 	session   *session
@@ -103,7 +101,7 @@ func (p *Participant) Serve(ctx context.Context, c net.Conn) {
 	askedToCancel := false
 	defer func() {
 		if askedToCancel {
-			p.Canceled()
+			p.Decided()
 		}
 	}()
 	for payload := new(bytes.Buffer); ; {
@@ -116,7 +114,7 @@ func (p *Participant) Serve(ctx context.Context, c net.Conn) {
 		}
 		err := answer(ctx, c, func(ctx context.Context, stream io.Writer) (Reply, error) { return p.handle(ctx, c, &r, stream) })
 		if r.Commit != nil { // only now, because the node then closes the connection
-			p.Committed()
+			p.Decided()
 		}
 		if r.Cancel != nil {
 			askedToCancel = true
@@ -193,7 +191,7 @@ func (p *Participant) open(ctx context.Context, id string, r *OpenRequest) (_ *O
 	if err := p.endSession(); err != nil {
 		p.Logger.Warn("failed to close the stores of an interrupted restore", "err", err)
 	}
-	s := &session{builder: builder{o: p.Options, dir: p.Dir, self: r.Self}, id: id}
+	s := &session{builder: builder{o: p.Options, dir: p.Dir, self: r.Self}, id: id, rolledBack: r.Spec.RolledBack}
 	if s.own, err = p.Own(); err != nil {
 		return nil, err
 	}
@@ -210,7 +208,7 @@ func (p *Participant) open(ctx context.Context, id string, r *OpenRequest) (_ *O
 	if err != nil {
 		return nil, err
 	}
-	reply := &OpenReply{Plan: saved}
+	reply := &OpenReply{Plan: saved, Abandons: datadir.ClusterIn(p.Abandon)}
 	if old, ok := datadir.ReadAbandoned(p.Dir); ok {
 		reply.Abandoned = &old
 	}
@@ -269,11 +267,13 @@ func (p *Participant) begin(ctx context.Context, plan *Plan) error {
 	if err != nil || s.begun {
 		return err
 	}
-	record := datadir.Restoring{Cluster: plan.Cluster, Node: s.own.ID, Plan: text}
+	record := datadir.Restoring{Cluster: plan.Cluster, Node: s.own.ID, Plan: text, HadOldData: datadir.HasAbandoned(p.Dir), RolledBack: s.rolledBack}
 	if earlier, err := datadir.ReadRestoring(p.Dir); err != nil {
 		return err
 	} else if earlier != nil {
 		record.EmptyFilesDir = earlier.EmptyFilesDir
+		record.HadOldData = record.HadOldData || earlier.HadOldData
+		record.RolledBack = record.RolledBack || earlier.RolledBack // --start-over does not change the old data
 	} else if !datadir.HasAttachments(s.o.Disk, s.o.filesRoot()) {
 		record.EmptyFilesDir = s.o.filesRoot()
 	}

@@ -107,7 +107,7 @@ func (c *coordinator) sortPeersLike(plan *Plan) bool {
 }
 
 const resumeAdvice = ": repeat the earlier command on the same nodes, discard what it has written with --start-over, " +
-	"or return to the old cluster with chatnode init --cancel"
+	"or, unless it had --rolled-back, return to the old cluster with chatnode init --cancel"
 
 // resume accepts a saved plan if the options, the nodes and the backups are still the same.
 func (c *coordinator) resume(plan *Plan) error {

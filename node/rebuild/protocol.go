@@ -77,6 +77,7 @@ type OpenReply struct {
 	OldDir  *OldDirInfo `json:"Remains"` // nil unless this is a recovery, and the node has data of the old cluster
 
 	Abandoned *datadir.Abandoned `json:",omitempty"` // nil if the node has set no data aside
+	Abandons  string             `json:",omitempty"` // the cluster that its setting cluster.abandon names
 
 	// These fields describe the backup.
 	From       *Origin

@@ -34,9 +34,13 @@ func (c *OldCluster) Refusal(ctx context.Context, consent Consent, answers func(
 	}
 	if !consent.NoProbe {
 		if running := c.answering(ctx, answers); len(running) > 0 {
+			advice := rejoin + " if together they form a majority. Otherwise " + include
+			if c.inPlace && c.options.RolledBack {
+				advice = include
+			}
 			return refusal(chat.Conflict, "a process is still listening at the peer address of %s.\n"+
-				"If it is a node of the old cluster, %s if together they form a majority. Otherwise %s.\n"+
-				"If it is an unrelated process, or this is a recovery test, use --no-probe", strings.Join(running, ", "), rejoin, include)
+				"If it is a node of the old cluster, %s.\n"+
+				"If it is an unrelated process, or this is a recovery test, use --no-probe", strings.Join(running, ", "), advice)
 		}
 	}
 	if c.Complete() || consent.AcceptLoss {

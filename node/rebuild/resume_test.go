@@ -23,6 +23,7 @@ type waiting struct {
 	t        *testing.T
 	dirs     map[string]string // by peer address
 	capacity uint64            // of each disk
+	abandon  string            // the setting cluster.abandon
 
 	configure func(addr string, o *Options) // may be nil
 }
@@ -43,7 +44,7 @@ func (w *waiting) run(spec Spec) (last Event, bootstrap datadir.Plan) {
 				used, err := datadir.StateBytes(dir)
 				return w.capacity - min(used, w.capacity), err
 			}},
-			Dir: dir, Replicas: 3, Committed: func() {},
+			Dir: dir, Replicas: 3, Abandon: w.abandon, Decided: func() {},
 			WhileWaiting: func(_ context.Context, fn func() error) error { return fn() },
 			Own: func() (shard.Node, error) {
 				id, err := datadir.Incarnation(disk.OS, path)
@@ -55,7 +56,7 @@ func (w *waiting) run(spec Spec) (last Event, bootstrap datadir.Plan) {
 				return near, nil
 			},
 		}
-		nodes[addr].Record, nodes[addr].Canceled = nodes[addr].Own, func() {}
+		nodes[addr].Record = nodes[addr].Own
 		if w.configure != nil {
 			w.configure(addr, &nodes[addr].Options)
 		}

@@ -27,6 +27,8 @@ type session struct {
 	begun   bool // the builder is open
 
 	building *building // set with begun
+
+	rolledBack bool // see [Spec.RolledBack]
 }
 
 // openBackup selects the restore point, which proves that the node can read and decrypt the backups.

@@ -25,7 +25,7 @@ type Spec struct {
 	Consent
 
 	Cancel bool `json:"cancel,omitempty"` // return to the old cluster; only Force and Peers apply
-	Force  bool `json:"force,omitempty"`  // the operator vouches that the new cluster does not exist
+	Force  bool `json:"force,omitempty"`  // the operator vouches that the new cluster does not exist, and overrides [Standing.Obstacle]
 
 	// Begun is set when the command repeats its request after [Event.Begun]. It must then not begin again what was canceled meanwhile.
 	Begun bool `json:"begun,omitempty"`

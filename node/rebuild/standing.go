@@ -28,6 +28,7 @@ type Standing struct {
 	Nodes       []shard.Node // see [Plan.Nodes]
 	Uncommitted bool         // see [datadir.Restoring.Uncommitted]
 	Committed   bool         // this node has written the bootstrap plan
+	Obstacle    string       // see [datadir.Restoring.Obstacle]
 }
 
 // CancelRequest makes a node leave its restore or recovery. A node that cannot rule out its plan by itself must find it in RuledOut.
@@ -56,6 +57,7 @@ func (p *Participant) standing() (*Standing, error) {
 	s.Old = cmp.Or(s.Old, plan.From.Cluster)
 	s.Restore, s.Nodes = plan.Cluster, plan.Nodes
 	s.Uncommitted, s.Committed = record.Uncommitted(p.Dir), datadir.HasPlan(p.Dir)
+	s.Obstacle = record.Obstacle(p.Dir)
 	return s, nil
 }
 
@@ -103,13 +105,13 @@ func (p *Participant) followOthers(ctx context.Context) error {
 		return err
 	}
 	s, err := p.standing()
-	if err != nil || !p.othersHaveReturned(ctx, s) {
+	if err != nil || s.Obstacle != "" || !p.othersHaveReturned(ctx, s) {
 		return err
 	}
 	p.Logger.Warn("canceling the restore or recovery, because other nodes that took part have returned to the old cluster", "cluster", s.Old)
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	defer p.Canceled()
+	defer p.Decided()
 	return p.cancel(ctx, &CancelRequest{RuledOut: []string{s.Restore}})
 }
 

@@ -55,7 +55,7 @@ func (c *Cluster) Init(ctx context.Context, to *Machine, spec *rebuild.Spec) (re
 
 // CancelRestore repeats chatnode init --cancel until no node has a trace of a restore or recovery, or until the command is refused. It starts
 // the nodes that are down with their last settings, so it can follow a [Cluster.Restore] that has failed. The nodes keep running.
-func (c *Cluster) CancelRestore(ctx context.Context, nodes []*Machine) error {
+func (c *Cluster) CancelRestore(ctx context.Context, nodes []*Machine, force bool) error {
 	ctx, cancel := context.WithTimeout(ctx, restoreMax)
 	defer cancel()
 	isBound := func(m *Machine) bool {
@@ -80,7 +80,7 @@ func (c *Cluster) CancelRestore(ctx context.Context, nodes []*Machine) error {
 			return nil
 		}
 		var final rebuild.Event
-		final, last = c.Init(ctx, nodes[at], &rebuild.Spec{Cancel: true})
+		final, last = c.Init(ctx, nodes[at], &rebuild.Spec{Cancel: true, Force: force})
 		c.Note("RESTORE", "cancel through %s: %+v, %+v, %v", nodes[at].ID(), final.Canceled, final.Failure, last)
 		if final.Failure != nil {
 			last = final.Failure.Err()

@@ -247,7 +247,10 @@ func TestCancelInEachPhase(t *testing.T) {
 			d.interrupt(tt.spec, d.Nodes[tt.node], tt.at)
 			d.Nodes[tt.node].Start()
 			d.awaitWaiting(d.Nodes...)
-			d.cancel(d.Nodes[i%3], false)
+			if tt.spec.RolledBack {
+				d.wantRefusal(d.Nodes[i%3], false, "--rolled-back")
+			}
+			d.cancel(d.Nodes[i%3], tt.spec.RolledBack)
 			d.wantBack()
 		}
 	})
@@ -333,9 +336,8 @@ func TestCancelAfterTheCommit(t *testing.T) {
 			return nil
 		})
 
-		second.Kill()
-		second.Reconfigure(func(cfg *node.Config, _ *node.Options) { cfg.Cluster.Discard = d.ID() })
-		d.wantFailure(second, "set it to "+restored)
+		d.restart("", d.ID(), second) // the wrong ID neither stops the node nor deletes its old data
+		d.wantTexts(second, "tea", "first")
 		d.restart(d.setting, restored, d.Nodes...)
 		d.wantBack()
 		d.awaitCopies(d.kept)
@@ -388,7 +390,8 @@ func interruptCancels(t *testing.T, first, stride int64) {
 	t.Helper()
 	withDoomedCluster(t, func(d *doomedCluster) {
 		for n, interrupted := first, true; interrupted; n += stride {
-			d.interrupt([]rebuild.Spec{d.restore, recovery}[n%2], d.Nodes[0], renaming("bootstrap.pending"))
+			spec := []rebuild.Spec{d.restore, recovery}[n%2]
+			d.interrupt(spec, d.Nodes[0], renaming("bootstrap.pending"))
 			d.Nodes[0].Start()
 			d.awaitWaiting(d.Nodes...)
 			m, returned := d.Nodes[n%3], atomic.Bool{}
@@ -398,7 +401,7 @@ func interruptCancels(t *testing.T, first, stride int64) {
 				}
 				return !returned.Load()
 			}))
-			check(t, d.CancelRestore(d.ctx, d.Nodes))
+			check(t, d.CancelRestore(d.ctx, d.Nodes, spec.RolledBack))
 			interrupted = happened()
 			t.Logf("operation %d on %s: interrupted: %v", n, m.ID(), interrupted)
 			d.wantBack()

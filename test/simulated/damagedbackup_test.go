@@ -135,7 +135,7 @@ func (d *badDay) try(seed uint64, text string, choice int) (refused bool) {
 
 	switch choice {
 	case cancels:
-		check(t, d.CancelRestore(d.ctx, d.Nodes))
+		check(t, d.CancelRestore(d.ctx, d.Nodes, false))
 		d.awaitHealthy()
 		d.wantTexts(d.Nodes[0], "milk", append(slices.Clone(d.intact.texts["milk"]), "milk last")...)
 		for _, m := range d.Nodes {

@@ -1,7 +1,6 @@
 package offload
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"crypto/sha256"
@@ -24,9 +23,13 @@ const (
 	probePrefix = "chatnode-probe-"
 
 	deletesInFlight = 16
+	deletesPerCheck = 256 // see [Store.deleteUnowned]
 )
 
-var errFound = errors.New("found an object")
+var (
+	errFound = errors.New("found an object")
+	errOwned = errors.New("the prefix has an owner")
+)
 
 // String returns the location for use in messages.
 func (s *Store) String() string { return s.objects.String() }
@@ -135,22 +138,43 @@ func (s *Store) DiscardRestore(ctx context.Context, cluster string) error {
 	if err != nil || writer != cluster {
 		return err
 	}
-	if owner, err := s.Owner(ctx); err != nil || owner != "" {
-		return err
-	}
-	deleting, deletingCtx := errgroup.WithContext(ctx)
-	deleting.SetLimit(deletesInFlight)
-	listErr := s.List(deletingCtx, func(key rows.FileKey) error {
-		deleting.Go(func() error { return s.Delete(deletingCtx, key) })
-		return nil
+	var batch []rows.FileKey
+	err = s.List(ctx, func(key rows.FileKey) error {
+		if batch = append(batch, key); len(batch) < deletesPerCheck {
+			return nil
+		}
+		full := batch
+		batch = nil
+		return s.deleteUnowned(ctx, full)
 	})
-	if err := cmp.Or(deleting.Wait(), listErr); err != nil {
+	if err == nil {
+		err = s.deleteUnowned(ctx, batch)
+	}
+	if errors.Is(err, errOwned) {
+		return nil
+	}
+	if err != nil {
 		return err
 	}
 	if err := s.AbortUploads(ctx, func(rows.FileKey) bool { return true }); err != nil {
 		return err
 	}
 	return s.objects.Delete(ctx, restoreKey)
+}
+
+// deleteUnowned checks the owner after the files were listed, because the old cluster may return, claim the prefix and add files at any time.
+func (s *Store) deleteUnowned(ctx context.Context, keys []rows.FileKey) error {
+	if owner, err := s.Owner(ctx); err != nil {
+		return err
+	} else if owner != "" {
+		return errOwned
+	}
+	deleting, ctx := errgroup.WithContext(ctx)
+	deleting.SetLimit(deletesInFlight)
+	for _, key := range keys {
+		deleting.Go(func() error { return s.Delete(ctx, key) })
+	}
+	return deleting.Wait()
 }
 
 func (s *Store) writeMarker(ctx context.Context, key, text string) error {

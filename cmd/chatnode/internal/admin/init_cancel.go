@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/url"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -56,6 +57,7 @@ func requestCancel(ctx context.Context, c *adminclient.Client, events *restoreEv
 		return c.NotANode()
 	}
 	// The node has a cluster. If an earlier command was interrupted or missed a node, the members that are absent may still be waiting.
+	var unasked []string
 	for _, n := range status.Nodes {
 		if n.Reachable {
 			continue
@@ -64,13 +66,21 @@ func requestCancel(ctx context.Context, c *adminclient.Client, events *restoreEv
 		if base, err := url.Parse(c.Base); err == nil {
 			member.Base = base.Scheme + "://" + n.Client
 		}
-		if err := sendCancel(ctx, &member, events); err == nil || events.failed {
+		err := sendCancel(ctx, &member, events)
+		if err == nil || events.failed {
 			return err
+		}
+		if chat.CodeOf(err) != chat.NotFound { // only a waiting node knows the route
+			unasked = append(unasked, fmt.Sprintf("%s at %s (%s)", n.Node, member.Base, humanize.Reason(err)))
 		}
 	}
 	if datadir.IsRestored(status.Cluster) && status.SpentAbandon == "" {
 		return chat.Plain("init", chat.Conflict, fmt.Sprintf("the node already runs the restored or recovered cluster %s, so nothing was changed; "+
 			"as long as the nodes have the directory abandoned, you can still undo that: "+rebuild.DiscardAdvice, status.Cluster, status.Cluster), nil)
+	}
+	if len(unasked) > 0 {
+		return chat.Plain("init", chat.Conflict, fmt.Sprintf("this node runs cluster %s, but these members could not be asked whether they still wait: %s; "+
+			"once such a member is running, repeat the command with its address in --addr", status.Cluster, strings.Join(unasked, ", ")), nil)
 	}
 	return nil
 }

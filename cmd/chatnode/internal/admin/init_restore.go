@@ -43,7 +43,7 @@ func (f *initSource) declare(fs *pflag.FlagSet) {
 	fs.StringSliceVar(&f.peers, "peer", nil, "peer addresses of the nodes to restore or recover onto (default: the node's cluster.peers)")
 	fs.BoolVar(&f.startOver, "start-over", false, "discard what an unfinished restore or recovery has written")
 	fs.BoolVar(&f.cancel, "cancel", false, "cancel an unfinished restore or recovery, and return to the old cluster")
-	fs.BoolVar(&f.force, "force", false, "cancel although the only node that knows whether the new cluster exists is permanently lost")
+	fs.BoolVar(&f.force, "force", false, "cancel although the old data is incomplete or rolled back, or the node that decides is lost")
 	f.restoreFlags.declare(fs)
 	f.recoverFlags.declare(fs)
 	headroomFlag(fs)
@@ -235,7 +235,7 @@ type restoreEvents struct {
 
 // canCancel reports whether a command that has failed should mention chatnode init --cancel.
 func (e *restoreEvents) canCancel() bool {
-	return len(e.abandoned) > 0 && !strings.Contains(e.lastError, "cancel")
+	return len(e.abandoned) > 0 && !e.spec.RolledBack && !strings.Contains(e.lastError, "cancel")
 }
 
 // repeatWarnings ends the output with the outcome's warnings, where the operator looks before deleting the old data.
@@ -248,7 +248,7 @@ func (e *restoreEvents) repeatWarnings() {
 		fmt.Fprintln(to, "WARNING: "+humanize.Printable(warning))
 	}
 	switch {
-	case len(e.outcome.Warnings) == 0 || len(e.abandoned) == 0:
+	case len(e.outcome.Warnings) == 0 || len(e.abandoned) == 0 || e.spec.RolledBack:
 	case e.spec.DryRun:
 		fmt.Fprintln(to, "to return to the old cluster instead, run chatnode init --cancel")
 	default:
