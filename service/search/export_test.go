@@ -49,6 +49,12 @@ func (x *Index) Damaged(err error) bool {
 	return x.damaged.Swap(false)
 }
 
+// Rebuild schedules a rebuild, as a corrupt row does.
+func (x *Index) Rebuild() { x.damaged.Store(true) }
+
+// IgnoresDamage reports whether a report of damage would be dropped.
+func (x *Index) IgnoresDamage() bool { return x.anew }
+
 // Pass goes through all groups once.
 func (x *Index) Pass(ctx context.Context) { x.pass(ctx) }
 

@@ -226,9 +226,11 @@ func (x *Index) pass(ctx context.Context) (more, ok bool) {
 	}
 	if all && !more {
 		x.current.Store(begun)
-		x.anew = false
 	}
 	waits := x.waitsForRoom(more)
+	if all && (!more || waits) { // a pause can last indefinitely, and must not hide new damage
+		x.anew = false
+	}
 	return more && !waits, true
 }
 

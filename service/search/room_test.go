@@ -88,4 +88,14 @@ func TestBacklogWaitsForDiskSpace(t *testing.T) {
 			t.Fatalf("the index is wrong about conversation %d", i)
 		}
 	}
+
+	free.Store(reserveBytes + 1<<20)
+	r.index.Groups = func() (local, others []shard.GroupID) { return []shard.GroupID{group}, nil }
+	r.index.Rebuild()
+	for range 10 {
+		r.index.Pass(t.Context())
+	}
+	if r.knows(numbered(first[1]), "kettle") || r.index.IgnoresDamage() {
+		t.Error("a rebuild must wait for space, and must not ignore damage meanwhile")
+	}
 }
