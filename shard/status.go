@@ -104,6 +104,11 @@ type BackupDestination struct {
 	Forked     bool      `json:"forked,omitempty"`     // it has backups of two histories of the cluster
 	Repaired   time.Time `json:"repaired,omitzero"`    // when a backup replaced a damaged object; zero unless that was recently
 	TestFailed time.Time `json:"test_failed,omitzero"` // when the latest restore test failed; zero if it passed
+
+	// TestDamaged is the damage that a restore test found at the time Tested, less later repairs. A backup reads only some objects, and may
+	// not see that damage.
+	TestDamaged int       `json:"test_damaged,omitempty"`
+	Tested      time.Time `json:"tested,omitzero"`
 }
 
 // Divergence is a replica that has stopped because it differs from the others of its Raft group.

@@ -25,9 +25,18 @@ func withFindings(known []shard.BackupDestination, f *tail.Findings, now time.Ti
 	if i := slices.IndexFunc(known, isSame); i >= 0 {
 		d = known[i]
 	}
-	d.Reported, d.Damaged, d.Forked = now, f.Damaged, f.Forked
+	d.Reported = now
+	if f.Forked != nil {
+		d.Forked = *f.Forked
+	}
+	if f.Damaged != nil {
+		d.Damaged = *f.Damaged
+	}
+	if isTest := f.TestFailed != nil; isTest && f.Damaged != nil {
+		d.Tested, d.TestDamaged = now, *f.Damaged
+	}
 	if f.Repaired > 0 {
-		d.Repaired = now
+		d.Repaired, d.TestDamaged = now, max(d.TestDamaged-f.Repaired, 0)
 	}
 	if f.TestFailed != nil {
 		d.TestFailed = time.Time{}
@@ -48,6 +57,9 @@ func currentFindings(known []shard.BackupDestination, now time.Time) (current []
 	for _, d := range known {
 		if now.Sub(d.TestFailed) > findingsLifetime {
 			d.TestFailed = time.Time{}
+		}
+		if now.Sub(d.Tested) <= findingsLifetime {
+			d.Damaged = max(d.Damaged, d.TestDamaged)
 		}
 		if now.Sub(d.Repaired) > repairShownFor {
 			d.Repaired = time.Time{}

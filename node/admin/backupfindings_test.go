@@ -20,16 +20,21 @@ func TestStatusFollowsFindingsAboutBackups(t *testing.T) {
 		report *tail.Findings
 		want   string
 	}{
-		{0, &tail.Findings{Damaged: 2, TestFailed: new(false)}, "has 2 DAMAGED objects"},
+		{0, &tail.Findings{Damaged: new(2), TestFailed: new(false)}, "has 2 DAMAGED objects"},
 		{time.Hour, &tail.Findings{Destination: "another"}, "has 2 DAMAGED objects"},
-		{day, &tail.Findings{Repaired: 2}, "has repaired"},
+		{time.Hour, &tail.Findings{Damaged: new(0)}, "has 2 DAMAGED objects"},
+		{day, &tail.Findings{Damaged: new(0), Repaired: 2}, "has repaired"},
 		{day, &tail.Findings{}, "has repaired"},
 		{day, &tail.Findings{}, ""},
 		{day, &tail.Findings{TestFailed: new(true)}, "failed its last restore test"},
 		{day, &tail.Findings{}, "failed its last restore test"},
-		{day, &tail.Findings{Forked: true, TestFailed: new(false)}, "two histories"},
+		{day, &tail.Findings{Forked: new(true), TestFailed: new(false)}, "two histories"},
+		{day, &tail.Findings{Damaged: new(0)}, "two histories"},
 		{7 * day, nil, "two histories"},
 		{2 * day, nil, ""},
+		{day, &tail.Findings{Damaged: new(3), Forked: new(false), TestFailed: new(false)}, "has 3 DAMAGED objects"},
+		{day, &tail.Findings{Forked: new(false)}, "has 3 DAMAGED objects"},
+		{8 * day, &tail.Findings{Damaged: new(0)}, ""},
 	} {
 		now = now.Add(step.after)
 		if step.report != nil {

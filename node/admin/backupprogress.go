@@ -101,7 +101,7 @@ func decodeProgress(text []byte) (p tail.Progress, err error) {
 	if err := json.Unmarshal(text, &p); err != nil || len(p.Archive) > archiveNameBytesMax || len(p.Indexes) > shard.GroupsMax || p.AgeMS < 0 || p.AgeMS > 1<<40 {
 		return p, chat.E("backup", chat.Invalid, "invalid backup progress report: use chatnode backup to call this endpoint", err)
 	}
-	if f := p.Findings; f != nil && (len(f.Destination) > tail.DestinationBytesMax || f.Damaged < 0) {
+	if p.Findings != nil && !p.Findings.Valid() {
 		return p, chat.E("backup", chat.Invalid, "invalid findings in a backup progress report: use chatnode backup to call this endpoint", nil)
 	}
 	return p, nil

@@ -3,7 +3,6 @@ package backup
 import (
 	"cmp"
 	"context"
-	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -40,33 +39,12 @@ func (f *Full) Time() time.Time {
 
 func (f *Full) stream(g *Group) stream { return stream{f.dir(), g.Parts, f.Key != nil} }
 
-// checkParts returns an error if a part is missing or has the wrong size.
-func (f *Full) checkParts() error {
-	sizes := sizesOf(f.objects)
-	err := hasParts(sizes, f.dir(), f.Names)
-	for i := 0; err == nil && i < len(f.Groups); i++ {
-		err = hasParts(sizes, f.dir(), f.Groups[i].Parts)
-	}
-	return err
-}
-
 func sizesOf(list []object) map[string]int64 {
 	sizes := make(map[string]int64, len(list))
 	for _, o := range list {
 		sizes[o.name] = o.size
 	}
 	return sizes
-}
-
-func hasParts(sizes map[string]int64, dir string, parts []Part) error {
-	for _, p := range parts {
-		if size, ok := sizes[dir+p.Name]; !ok {
-			return damagef(dir+p.Name, "is missing")
-		} else if size != p.Bytes {
-			return damagef(dir+p.Name, "has %d bytes, but the manifest records %d bytes", size, p.Bytes)
-		}
-	}
-	return nil
 }
 
 // listFulls returns the full backups, oldest first. It only lists objects and does not read manifests.
@@ -87,28 +65,44 @@ func (p *Repository) listFulls(ctx context.Context) (all []*Full, err error) {
 	return all, err
 }
 
-// readManifest loads the manifest of a full backup into f, or else its copy. Corruption is recorded in f.Fault and is not returned as an error.
+// readManifest loads the manifest of a full backup into f. Corruption is recorded in f.Fault and is not returned as an error.
 func (p *Repository) readManifest(ctx context.Context, l repoConfig, f *Full) error {
+	switch m, err := p.anyManifest(ctx, f); {
+	case isCorruption(err):
+		f.Fault = err
+	case err != nil:
+		return err
+	case m == nil:
+		f.Interrupted = true
+	case m.Cluster != l.Cluster || isEncrypted(m.Format) != l.encrypted():
+		f.Manifest = *m
+		f.Fault = corruptf("the backup is from cluster %s in format %d, but %s specifies cluster %s and format %d",
+			m.Cluster, m.Format, configFile, l.Cluster, l.Format)
+	default:
+		f.Manifest, f.accepted = *m, true
+	}
+	return nil
+}
+
+// anyManifest returns the first copy of a backup's manifest that is readable and intact, or nil if the backup has none. It reports
+// corruption only if no copy has failed for another reason, because that copy may be intact.
+func (p *Repository) anyManifest(ctx context.Context, f *Full) (*Manifest, error) {
+	var failure, damage error
 	for _, name := range []string{manifestFile, manifestCopyFile} {
 		o, err := p.findInFull(ctx, f, name)
-		if err != nil {
-			return err
+		if o != nil {
+			var m Manifest
+			if m, _, err = p.readManifestFile(ctx, *o); err == nil {
+				return &m, nil
+			}
 		}
-		if o == nil {
-			continue
+		if isCorruption(err) {
+			damage = cmp.Or(damage, err)
+		} else {
+			failure = cmp.Or(failure, err)
 		}
-		err = p.loadManifest(ctx, l, f, o)
-		if err != nil && !isCorruption(err) {
-			return err
-		}
-		if _, isDamage := damageIn(err); !isDamage { // the copy would be no better
-			f.Fault, f.accepted = err, err == nil
-			return nil
-		}
-		f.Fault = cmp.Or(f.Fault, err)
 	}
-	f.Interrupted = f.Fault == nil
-	return nil
+	return nil, cmp.Or(failure, damage)
 }
 
 // findInFull returns an object in the directory of a full backup, or nil.
@@ -126,24 +120,6 @@ func (p *Repository) findInFull(ctx context.Context, f *Full, name string) (*obj
 	}
 	f.objects = append(f.objects, *o)
 	return o, nil
-}
-
-func (p *Repository) loadManifest(ctx context.Context, l repoConfig, f *Full, o *object) error {
-	text, err := p.get(ctx, o.name, 0, min(o.size, manifestBytesMax))
-	if err != nil {
-		return err
-	}
-	f.Manifest, err = DecodeManifest(text)
-	switch {
-	case errors.Is(err, errManifest):
-		return damagef(o.name, "is corrupt")
-	case err != nil:
-		return err
-	case f.Cluster != l.Cluster || isEncrypted(f.Format) != l.encrypted():
-		return corruptf("the backup is from cluster %s in format %d, but %s specifies cluster %s and format %d",
-			f.Cluster, f.Format, configFile, l.Cluster, l.Format)
-	}
-	return nil
 }
 
 // Catalog lists the backups in a repository.
@@ -207,10 +183,16 @@ func (c *Catalog) newest() *Full {
 	return nil
 }
 
+// firstIncrementAt returns the index of the first incremental backup that is not older than t.
+func (c *Catalog) firstIncrementAt(t time.Time) int {
+	i, _ := slices.BinarySearchFunc(c.Increments, t, func(inc Increment, t time.Time) int { return inc.Time.Compare(t) })
+	return i
+}
+
 // firstIncrementAfter finds the first incremental backup that may contain log entries newer than the full backup f, and returns its index.
 // Timestamps only give a starting point for the search, because the backups may come from machines with different clocks.
 func (p *Repository) firstIncrementAfter(ctx context.Context, c *Catalog, f *Full) (int, error) {
-	i, _ := slices.BinarySearchFunc(c.Increments, f.Started, func(inc Increment, t time.Time) int { return inc.Time.Compare(t) })
+	i := c.firstIncrementAt(f.Started)
 	for byTime := i; i > 0; i-- {
 		h, err := p.readHeader(ctx, c.config, c.Increments[i-1])
 		if isCorruption(err) { // if this increment is needed, the restore will detect the gap

@@ -76,7 +76,7 @@ func (p *Repository) deriveConfig(ctx context.Context, stored repoConfig) (repoC
 	for _, f := range slices.Backward(fulls) {
 		m, err := p.anyManifest(ctx, f)
 		switch {
-		case err != nil:
+		case err != nil && !isCorruption(err):
 			return repoConfig{}, err
 		case m == nil:
 			continue
@@ -97,16 +97,6 @@ func (p *Repository) deriveConfig(ctx context.Context, stored repoConfig) (repoC
 		l.Layout = latest.Layout()
 	}
 	return l, nil
-}
-
-// anyManifest returns either copy of a backup's manifest, or nil if neither is intact.
-func (p *Repository) anyManifest(ctx context.Context, f *Full) (*Manifest, error) {
-	for _, o := range f.manifests() {
-		if m, _, err := p.readManifestFile(ctx, o); !isCorruption(err) {
-			return &m, err
-		}
-	}
-	return nil, nil
 }
 
 // manifests returns the copies of the manifest that the listing has.

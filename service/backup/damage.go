@@ -49,6 +49,25 @@ func markedBy(marker string) (name string, isMarker bool) {
 	return strings.CutPrefix(marker, damagedDir)
 }
 
+// marks reports whether the damage marker o still applies to its object.
+func (o object) marks(marked object) bool { return !o.modified.Before(marked.modified) }
+
+// removeStaleMarkers removes those of the markers whose objects are gone or have been replaced. An object that no backup needs keeps its
+// marker, because a later backup could reuse it.
+func (p *Repository) removeStaleMarkers(ctx context.Context, markers []object) error {
+	return inOrder(ctx, objectsInFlight, markers, p.statMarked, func(marker object, o *object, err error) error {
+		if err == nil && (o == nil || !marker.marks(*o)) {
+			_ = p.objects.remove(ctx, marker.name) // some buckets forbid deletion
+		}
+		return err
+	})
+}
+
+func (p *Repository) statMarked(ctx context.Context, marker object) (*object, error) {
+	name, _ := markedBy(marker.name)
+	return p.objects.stat(ctx, name)
+}
+
 // markDamaged stores the damage marker of an object. It reports false if the destination is read-only.
 func (p *Repository) markDamaged(ctx context.Context, name string, content ...byte) (ok bool) {
 	return p.Prunable() == nil && p.put(ctx, markerOf(name), content) == nil
@@ -66,12 +85,8 @@ func (p *Repository) markedDamage(ctx context.Context, tables []object) (map[str
 		}
 	}
 	marked := map[string]bool{}
-	statMarked := func(ctx context.Context, marker object) (*object, error) {
-		name, _ := markedBy(marker.name)
-		return p.objects.stat(ctx, name)
-	}
-	err = inOrder(ctx, objectsInFlight, markers, statMarked, func(marker object, o *object, err error) error {
-		if err == nil && (o == nil || !marker.modified.Before(o.modified)) {
+	err = inOrder(ctx, objectsInFlight, markers, p.statMarked, func(marker object, o *object, err error) error {
+		if err == nil && (o == nil || marker.marks(*o)) {
 			name, _ := markedBy(marker.name)
 			marked[name] = true
 		}

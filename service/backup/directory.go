@@ -93,6 +93,11 @@ func (f *fileDraft) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
+func (f *fileDraft) rewriteStart(p []byte) error {
+	_, err := f.file.WriteAt(p, 0)
+	return err
+}
+
 func (f *fileDraft) sync() error {
 	defer uncache(f.file)
 	f.unsynced = 0

@@ -379,11 +379,10 @@ func (c *fileCopier) write(ctx context.Context, name string, u upload) error {
 		return fromDestination(err)
 	}
 	defer d.discard()
-	to, discard, err := c.encryptingFile(name, d)
+	to, err := c.encryptingFile(name, d)
 	if err != nil {
 		return fromDestination(err)
 	}
-	defer discard()
 	w := &checkedWriter{to: to, want: u.Copy, sum: sha256.New()}
 	if err := c.src.CopyFile(ctx, *u.row, u.Preview, c.pace.writer(ctx, c.src, w)); err != nil {
 		return err

@@ -10,8 +10,8 @@ import (
 	"encoding/base64"
 	"errors"
 	"fmt"
+	"hash"
 	"io"
-	"path/filepath"
 
 	"filippo.io/age"
 )
@@ -63,49 +63,44 @@ func (r *macKeyRecorder) WrapWithLabels(fileKey []byte) (_ []*age.Stanza, labels
 	return stanzas, nil, err
 }
 
-// fileEncrypter encrypts an attachment. It holds the result back until it is closed, because the checksum precedes the content.
+// fileEncrypter encrypts an attachment. The checksum precedes the content, so Close replaces a preliminary header of the same size.
 type fileEncrypter struct {
 	io.WriteCloser
-	to              io.Writer
+	to              draft
 	macKey, stanzas []byte
-	payload         spool
+	crc             hash.Hash
 }
 
-// encryptingFile is like [Repository.encrypting], but adds a checksum. The function `discard` must always be called.
-func (p *Repository) encryptingFile(name string, to io.Writer) (_ io.WriteCloser, discard func(), err error) {
+// encryptingFile is like [Repository.encrypting], but adds a checksum.
+func (p *Repository) encryptingFile(name string, to draft) (_ io.WriteCloser, err error) {
 	if len(p.o.Recipients) == 0 {
-		return nopCloser{to}, func() {}, nil
+		return nopCloser{to}, nil
 	}
-	e := &fileEncrypter{to: to, payload: spool{sum: newTrailer(name)}}
-	switch in := p.objects.(type) { // these backends need no room in TMPDIR
-	case *directory:
-		e.payload.dir = in.root
-	case *tarFile:
-		e.payload.dir = filepath.Dir(in.path)
-	}
+	e := &fileEncrypter{to: to, crc: newTrailer(name)}
 	first, start := &macKeyRecorder{Recipient: p.o.Recipients[0]}, new(bytes.Buffer)
 	out := io.Writer(start)
 	e.WriteCloser, err = age.Encrypt(writerFunc(func(b []byte) (int, error) { return out.Write(b) }), append(Recipients{first}, p.o.Recipients[1:]...)...)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	header := start.Next(start.Len() - ageNonceBytes)
 	e.macKey, e.stanzas = first.macKey, header[len(ageIntro):len(header)-len(ageFooter)-ageMACBytes]
-	out = &e.payload
+	if _, err := to.Write(e.header()); err != nil {
+		return nil, err
+	}
+	out = io.MultiWriter(to, e.crc)
 	_, err = out.Write(start.Bytes())
-	return e, e.payload.discard, err
+	return e, err
 }
 
-// Close writes the whole object.
+func (e *fileEncrypter) header() []byte { return signHeader(e.macKey, e.crc.Sum(nil), e.stanzas) }
+
+// Close completes the object.
 func (e *fileEncrypter) Close() error {
 	if err := e.WriteCloser.Close(); err != nil {
 		return err
 	}
-	if _, err := e.to.Write(signHeader(e.macKey, e.payload.sum.Sum(nil), e.stanzas)); err != nil {
-		return err
-	}
-	_, err := io.Copy(e.to, e.payload.content())
-	return err
+	return e.to.rewriteStart(e.header())
 }
 
 // checkEncryptedFile verifies the checksum of an encrypted attachment.

@@ -59,8 +59,8 @@ type fullBackup struct {
 	// What [fullBackup.inspect] and [fullBackup.compareHistory] have learned about the earlier backups.
 	earlier  *Catalog // empty if it cannot be read
 	latest   []logEnd
-	verified *verifier // nil unless a verification has completed
-	forked   bool
+	verified *verifier // nil unless a verification has completed or found damage
+	forked   *bool     // nil if unknown
 }
 
 // Take takes a full backup and adds it to the repository.
@@ -79,6 +79,7 @@ func (p *Repository) Take(ctx context.Context, src Source) (*Full, error) {
 	if t.change, err = p.checkConfig(ctx, m); err != nil {
 		return nil, err
 	}
+	forgetUnstored := p.unstored.beginFull()
 	full, err := t.run(ctx, m, started)
 	if err != nil {
 		if errors.Is(err, context.Canceled) {
@@ -90,6 +91,7 @@ func (p *Repository) Take(ctx context.Context, src Source) (*Full, error) {
 		}
 		return nil, p.explain(opTake, err)
 	}
+	forgetUnstored()
 	progress := tail.Progress{Cluster: m.Cluster, Saved: true, Full: true, Findings: t.findings(ctx, true)}
 	progress.AgeMS = max(p.now().Sub(started).Milliseconds(), 0)
 	if err := report(ctx, src, progress); err != nil {
@@ -139,7 +141,7 @@ func (t *fullBackup) run(ctx context.Context, m *shard.Map, started time.Time) (
 		return nil, err
 	}
 	text, err := full.Encode()
-	if err = cmp.Or(err, full.checkParts()); err != nil {
+	if err = cmp.Or(err, t.requireAll(ctx, full.parts(), byName(full.objects))); err != nil {
 		return nil, err
 	}
 	if len(text) > manifestBytesMax {
@@ -175,7 +177,7 @@ func (t *fullBackup) checkTables(ctx context.Context, m *Manifest) error {
 			return newError(opTake, chat.Unavailable, "the backup could not be restored, because %v", archivedDamage(table.name, ""))
 		}
 	}
-	return t.hasTables(ctx, m, sizesOf(list))
+	return t.requireAll(ctx, m.tables(), listed)
 }
 
 // begin reserves a unique name for the backup. If two backups choose the same name, both write an in-progress marker object under that

@@ -31,23 +31,27 @@ func (p *Repository) findDamage(ctx context.Context, c *Catalog) (err error) {
 		if !f.hasManifest() {
 			continue
 		}
-		if f.Fault, err = p.firstDamage(ctx, c, f.parts(), byName(f.objects)); err != nil {
+		if err := p.probeAll(ctx, c, f.parts(), byName(f.objects)); err != nil {
 			return err
 		}
-		inTables, err := p.firstDamage(ctx, c, f.tables(), listedTables)
-		if err != nil {
+		if err := p.probeAll(ctx, c, f.tables(), listedTables); err != nil {
 			return err
 		}
-		f.Fault = cmp.Or(f.Fault, inTables)
-	}
-	for i := range c.Increments {
-		inc := &c.Increments[i]
-		want := object{name: inc.name, size: inc.Bytes}
-		if inc.Fault, err = p.damageOf(ctx, c, want, inc.object); err != nil {
-			return err
+		for _, o := range append(f.parts(), f.tables()...) {
+			f.Fault = cmp.Or(f.Fault, c.damaged[o.name])
 		}
 	}
-	return nil
+	var wanted []object
+	listed := make(map[string]object, len(c.Increments))
+	for _, inc := range c.Increments {
+		wanted = append(wanted, object{name: inc.name, size: inc.Bytes})
+		listed[inc.name] = inc.object
+	}
+	err = p.probeAll(ctx, c, wanted, listed)
+	for i, inc := range c.Increments {
+		c.Increments[i].Fault = c.damaged[inc.name]
+	}
+	return err
 }
 
 func byName(list []object) map[string]object {
@@ -72,41 +76,56 @@ func (f *Full) parts() (all []object) {
 	return all
 }
 
-// firstDamage calls [Repository.damageOf] for each wanted object, and returns the first damage.
-func (p *Repository) firstDamage(ctx context.Context, c *Catalog, wanted []object, listed map[string]object) (first, _ error) {
-	for _, want := range wanted {
-		damage, err := p.damageOf(ctx, c, want, listed[want.name])
-		if err != nil {
-			return nil, err
+// probeAll adds the damage of the wanted objects to the catalog. It confirms what the listing shows, because a listing may be incomplete,
+// and may not show that an archived object has been restored.
+func (p *Repository) probeAll(ctx context.Context, c *Catalog, wanted []object, listed map[string]object) error {
+	suspects := slices.DeleteFunc(wanted, func(want object) bool {
+		o := listed[want.name]
+		return c.damaged[want.name] != nil || o.size == want.size && !o.archived
+	})
+	return inOrder(ctx, smallObjectsInFlight, suspects, func(ctx context.Context, want object) (_ struct{}, err error) {
+		if listed[want.name].size != want.size {
+			_, err = p.require(ctx, want)
 		}
-		first = cmp.Or(first, damage)
-	}
-	return first, nil
+		if err == nil && listed[want.name].archived {
+			_, err = p.get(ctx, want.name, 0, 1)
+		}
+		return struct{}{}, err
+	}, func(want object, _ struct{}, err error) error {
+		if !isCorruption(err) {
+			return err
+		}
+		c.damaged[want.name] = err
+		return nil
+	})
 }
 
-// damageOf compares an object with its entry in a listing, which is zero if it has none. It adds any damage to the catalog.
-func (p *Repository) damageOf(ctx context.Context, c *Catalog, want, listed object) (damage, _ error) {
-	if known := c.damaged[want.name]; known != nil || listed.size == want.size && !listed.archived {
-		return known, nil
-	}
-	// A listing may be incomplete, and may not show that an archived object has been restored.
+// require returns an object without relying on a listing. It reports damage if the object is missing or has another size than the wanted
+// one, unless that is 0.
+func (p *Repository) require(ctx context.Context, want object) (*object, error) {
 	o, err := p.objects.stat(ctx, want.name)
 	switch {
 	case err != nil:
 		return nil, err
 	case o == nil:
-		damage = damagef(want.name, "is missing")
-	case o.size != want.size:
-		damage = damagef(want.name, "has %d bytes instead of %d", o.size, want.size)
-	case listed.archived:
-		if _, damage = p.get(ctx, want.name, 0, 1); damage != nil && !isCorruption(damage) {
-			return nil, damage
+		return nil, damagef(want.name, "is missing")
+	case want.size > 0 && o.size != want.size:
+		return nil, damagef(want.name, "has %d bytes instead of %d", o.size, want.size)
+	}
+	return o, nil
+}
+
+// requireAll calls [Repository.require] for the wanted objects that a listing does not confirm.
+func (p *Repository) requireAll(ctx context.Context, wanted []object, listed map[string]object) error {
+	for _, want := range wanted {
+		if listed[want.name].size == want.size {
+			continue
+		}
+		if _, err := p.require(ctx, want); err != nil {
+			return err
 		}
 	}
-	if damage != nil {
-		c.damaged[want.name] = damage
-	}
-	return damage, nil
+	return nil
 }
 
 // KnownToBeDamaged reports whether the catalog or the headers show damage in the chain of a Raft group.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 // A new backup may rely on a table, attachment or snapshot that no other backup references, and that pruning is about to remove. To prevent
@@ -28,12 +29,19 @@ func (r *pruner) underLease(ctx context.Context, remove func(context.Context) er
 	leased, cancel := context.WithTimeoutCause(ctx, leaseTime/2, errLeaseEnded)
 	defer cancel()
 	lease := leasesDir + rand.Text()
-	if err := r.put(leased, lease, nil); err != nil {
+	err := r.put(leased, lease, nil)
+	// A destination that accepts no objects must still be pruned, so the check alone has to do. Tables are the exception: a backup that has
+	// lost one is useless.
+	isUnleased := r.snapshotTimes != nil && (isRefusal(err) || store.IsNoSpace(err))
+	if err != nil && !isUnleased {
 		return err
 	}
-	err := r.unchanged(leased)
+	err = r.unchanged(leased)
 	if err == nil {
 		err = remove(leased)
+	}
+	if isUnleased {
+		return err
 	}
 	if _, isS3 := r.objects.(*s3Backend); isS3 && leased.Err() != nil { // the server may still execute a canceled request, so the lease must run out
 		return err
@@ -43,6 +51,17 @@ func (r *pruner) underLease(ctx context.Context, remove func(context.Context) er
 
 func (r *pruner) dropWithLease(ctx context.Context, list []object) error {
 	return r.underLease(ctx, func(ctx context.Context) error { return r.drop(ctx, list) })
+}
+
+// removeExpiredLeases removes the leases that other runs have left.
+func (r *pruner) removeExpiredLeases(ctx context.Context) error {
+	leases, err := r.objects.list(ctx, leasesDir)
+	for _, lease := range leases {
+		if r.destinationNow.Sub(lease.modified) >= 2*leaseTime {
+			_ = r.objects.remove(ctx, lease.name) // it blocks nothing
+		}
+	}
+	return err
 }
 
 // unchanged fails if a full backup or a snapshot has begun, or one that seemed to have crashed has written again. It may need an object
@@ -74,6 +93,10 @@ func (r *pruner) unchanged(ctx context.Context) error {
 // that appear later, because their owners see those writes.
 func (p *Repository) awaitPruning(ctx context.Context) error {
 	leases, err := p.objects.list(ctx, leasesDir)
+	leases = slices.DeleteFunc(leases, func(lease object) bool {
+		_, hasEnded := p.endedLeases.Load(lease.name)
+		return hasEnded
+	})
 	if err != nil || len(leases) == 0 {
 		return err
 	}
@@ -89,7 +112,9 @@ func (p *Repository) awaitPruning(ctx context.Context) error {
 			}
 			held = o != nil
 		}
-		_ = p.objects.remove(ctx, lease.name) // its owner may have crashed, and some buckets forbid deletion
+		if p.objects.remove(ctx, lease.name) != nil { // its owner may have crashed, and some buckets forbid deletion
+			p.endedLeases.Store(lease.name, true)
+		}
 	}
 	return nil
 }

@@ -87,6 +87,11 @@ func (d *unsyncedDraft) commit(context.Context) error {
 	return os.WriteFile(d.path, d.Bytes(), 0o600)
 }
 
+func (d *unsyncedDraft) rewriteStart(p []byte) error {
+	copy(d.Bytes(), p)
+	return nil
+}
+
 func (d *unsyncedDraft) discard() {}
 
 // heapGrowths runs every command that handles all attachments, and returns the memory that each has needed.

@@ -1,9 +1,11 @@
 package backup
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
+	"maps"
 	"os"
 	"slices"
 	"strings"
@@ -13,9 +15,10 @@ import (
 )
 
 const (
-	faultsMax     = 100 // problems that a verification describes
-	unreadableMax = 32  // objects that cannot be read before the verification within a backup gives up
-	objectsAtOnce = 256 // in a batch
+	faultsMax     = 100    // problems that a verification describes
+	failuresMax   = 32     // failed requests, other than refused ones, before the verification within a backup gives up
+	refusedMax    = 10_000 // names that a verification remembers
+	objectsAtOnce = 256    // in a batch
 
 	smallObjectsInFlight = 32 // for attachments, whose requests take longer than their content
 
@@ -28,7 +31,9 @@ type findings struct {
 	out        Verified
 	corrupt    map[string]bool // the damaged objects that look intact in a listing
 	forks      forkSearch
-	unreadable []error  // errors that say nothing about the object, such as a denied request
+	unreadable int      // objects whose error says nothing about them, such as a denied request
+	unreadWhy  error    // the first of those errors
+	failures   int      // see [failuresMax]
 	refused    []string // names of the objects whose error is a denied request
 	repaired   int
 
@@ -49,11 +54,19 @@ func (f *findings) found(err error) error {
 
 // unread handles an error that says nothing about an object. Within a backup, one such object must not keep the others from being read.
 func (v *verifier) unread(err error) error {
-	if !v.inBackup || len(v.unreadable) >= unreadableMax {
+	if !isRefusal(err) { // a refusal is not retried, so it costs little, and only the other objects show whether it is damage
+		v.failures++
+	}
+	if !v.inBackup || v.failures > failuresMax {
 		return err
 	}
-	v.unreadable = append(v.unreadable, err)
+	v.unreadable++
+	v.unreadWhy = cmp.Or(v.unreadWhy, err)
 	return nil
+}
+
+func isRefusal(err error) bool {
+	return errors.Is(err, s3.ErrRejected) || errors.Is(err, os.ErrPermission)
 }
 
 // objectCheck is the verification of one object.
@@ -123,7 +136,7 @@ func (v *verifier) run(ctx context.Context, concurrency int, checks []objectChec
 		case isCorruption(err):
 			return v.record(ctx, c.want.name, needsMarker, err)
 		case err != nil:
-			if errors.Is(err, s3.ErrRejected) || errors.Is(err, os.ErrPermission) {
+			if isRefusal(err) && len(v.refused) < refusedMax {
 				v.refused = append(v.refused, c.want.name)
 			}
 			return v.unread(err)
@@ -149,14 +162,13 @@ func topDirOf(name string) string {
 
 // recordRefused counts an object that may not be read as damaged if others of its kind may, because the credentials are then not the cause.
 // It gets no marker, because it is probably intact.
-func (v *verifier) recordRefused(context.Context) error {
+func (v *verifier) recordRefused() {
 	for _, name := range v.refused {
 		if v.readable[topDirOf(name)] {
 			v.corrupt[name] = true
 			_ = v.found(damagef(name, "cannot be read: check its permissions and its encryption key"))
 		}
 	}
-	return nil
 }
 
 // examine returns the damage of an object, and whether it needs a new marker to make that known. It is safe for concurrent use.
@@ -167,17 +179,11 @@ func (v *verifier) examine(ctx context.Context, c objectCheck) (needsMarker bool
 	}
 	if !c.looksIntact() || c.marker != nil { // the listing may be incomplete or outdated
 		var err error
-		if o, err = v.objects.stat(ctx, name); err != nil {
+		if o, err = v.require(ctx, c.want); err != nil {
 			return false, err
 		}
 	}
-	switch {
-	case o == nil:
-		return false, damagef(name, "is missing")
-	case c.want.size > 0 && o.size != c.want.size:
-		return false, damagef(name, "has %d bytes instead of %d", o.size, c.want.size)
-	}
-	isMarked := c.marker != nil && !c.marker.modified.Before(o.modified)
+	isMarked := c.marker != nil && c.marker.marks(*o)
 	if isMarked && c.marker.size > 0 && !v.decode {
 		return false, damagef(name, "is corrupt, according to chatnode backup verify")
 	}
@@ -231,17 +237,11 @@ func (v *verifier) listMarkers(ctx context.Context, tables []object) error {
 	return err
 }
 
-// removeStaleMarkers removes the markers of objects that have been pruned. An object that no backup needs keeps its marker, because a
-// later backup could reuse it.
-func (v *verifier) removeStaleMarkers(ctx context.Context) error {
-	for name, marker := range v.markers {
-		o, err := v.objects.stat(ctx, name)
-		if err != nil {
-			return v.unread(err)
-		}
-		if o == nil || marker.modified.Before(o.modified) {
-			v.unmark(ctx, &marker)
-		}
+// otherMarkers visits the markers of the objects that no backup needs.
+func (v *verifier) otherMarkers(ctx context.Context) error {
+	v.changedMarkers = v.changedMarkers || len(v.markers) > 0
+	if err := v.removeStaleMarkers(ctx, slices.Collect(maps.Values(v.markers))); err != nil {
+		return v.unread(err)
 	}
 	return nil
 }

@@ -3,9 +3,7 @@ package backup
 import (
 	"bytes"
 	"context"
-	"crypto/sha256"
 	"errors"
-	"hash"
 	"io"
 	"os"
 	"slices"
@@ -72,6 +70,8 @@ func (p *Repository) hasObjects(ctx context.Context, prefix string) (bool, error
 // draft is an object that is being written and is not yet visible.
 type draft interface {
 	io.Writer
+	// rewriteStart replaces the data of the first write with data of the same size.
+	rewriteStart(p []byte) error
 	// commit atomically makes the object durable and visible.
 	commit(ctx context.Context) error
 	// discard releases the draft's resources. It must always be called, even after commit.
@@ -135,28 +135,26 @@ type spool struct {
 	memory []byte
 	file   *os.File
 	size   int64
-	sum    hash.Hash
 }
-
-func newSpool(dir string) spool { return spool{dir: dir, sum: sha256.New()} }
 
 // Write implements [io.Writer].
 func (s *spool) Write(p []byte) (_ int, err error) {
 	s.size += int64(len(p))
-	s.sum.Write(p) // writing to a hash never fails
 	if s.size <= spoolBytesMax || s.size == int64(len(p)) {
 		s.memory = append(s.memory, p...)
 		return len(p), nil
 	}
 	if s.file == nil {
-		if s.file, err = os.CreateTemp(s.dir, "chatnode-backup-"); err != nil {
-			return 0, err
-		}
-		if err := os.Remove(s.file.Name()); err != nil {
+		if s.file, err = createUnlinked(s.dir); err != nil {
 			return 0, err
 		}
 	}
 	return s.file.Write(p)
+}
+
+func (s *spool) rewriteStart(p []byte) error { //nolint:unparam // it implements [draft]
+	copy(s.memory, p) // the first write always stays in memory
+	return nil
 }
 
 // content returns a reader for the whole buffered object.

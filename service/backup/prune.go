@@ -93,8 +93,9 @@ func (r *pruner) run(ctx context.Context, l repoConfig, keep time.Duration) erro
 	if err == nil && r.damage != nil {
 		err = r.unlessPruned(ctx, r.damage)
 	}
-	errMarkers := r.removeMarkers(ctx) // neither a running backup nor damage prevents this
-	return cmp.Or(err, errMarkers)
+	// Neither a running backup nor damage prevents the rest. The markers of tables go together with their tables.
+	markers, errMarkers := r.objects.list(ctx, damagedDir)
+	return cmp.Or(err, errMarkers, r.removeStaleMarkers(ctx, markers), r.removeExpiredLeases(ctx))
 }
 
 // removeUnreferenced removes each kind of shared object, provided that all references to that kind are known.
@@ -179,10 +180,12 @@ func (r *pruner) removeBackups(ctx context.Context, keep time.Duration) error {
 	wasCompleted := func(f *Full) bool { return !f.Interrupted }
 	if earliest := r.Fulls[slices.IndexFunc(r.Fulls, wasCompleted)]; oldest.Ended.After(from) && earliest.Fault != nil {
 		if earliest.Time().Before(from) {
-			r.o.Note(fmt.Sprintf("warning: old backups are kept until an intact one has left the --keep period, because %s is damaged: %v",
-				earliest.Name, earliest.Fault))
+			r.o.Note(fmt.Sprintf("warning: old backups are kept beyond the --keep period, because %s is damaged: %v", earliest.Name, earliest.Fault))
 		}
 		oldest, first = earliest, 0
+	}
+	if f := r.lastGivenUp(now, keep); f != nil && f.Name > oldest.Name {
+		oldest, first = f, r.firstIncrementAt(cmp.Or(f.Started, f.Time()))
 	}
 	// Backups with future times were taken during or after a clock jump, and would otherwise be kept until those times.
 	coversStart := oldest.Complete() && !oldest.Ended.After(from)
@@ -216,6 +219,18 @@ func (r *pruner) removeBackups(ctx context.Context, keep time.Duration) error {
 	}
 	r.Fulls, r.Increments, r.out.Increments = kept, r.Increments[first:], first
 	return r.drop(ctx, old)
+}
+
+// lastGivenUp returns the latest damaged backup that has had enough time to be repaired, and that an intact one follows, or nil. It no longer
+// protects earlier backups, because a rule that archives all old backups would otherwise keep deleted messages forever.
+func (r *pruner) lastGivenUp(now time.Time, keep time.Duration) (last *Full) {
+	deadline := r.windowStart(now, keep).Add(-max(keep, day))
+	for _, f := range r.Fulls[:slices.Index(r.Fulls, r.newest())] {
+		if f.Fault != nil && f.Time().Before(deadline) {
+			last = f
+		}
+	}
+	return last
 }
 
 func (r *pruner) findReferencedByManifests() error {
@@ -313,30 +328,14 @@ func (r *pruner) isPassed(began time.Time, snapshot []object) bool {
 	return isOlder && slices.ContainsFunc(r.Fulls, func(f *Full) bool { return f.Complete() && f.Ended.After(began) }) // otherwise it may be [held]
 }
 
-// removeMarkers removes the damage markers whose objects are gone. Those of tables go together with their tables.
-func (r *pruner) removeMarkers(ctx context.Context) error {
-	markers, err := r.objects.list(ctx, damagedDir)
-	if err != nil {
-		return err
-	}
-	return inOrder(ctx, objectsInFlight, markers, func(ctx context.Context, marker object) (struct{}, error) {
-		name, _ := markedBy(marker.name)
-		o, err := r.objects.stat(ctx, name)
-		if err == nil && o == nil {
-			err = r.objects.remove(ctx, marker.name)
-		}
-		return struct{}{}, err
-	}, func(_ object, _ struct{}, err error) error { return err })
-}
-
 // settled returns a cutoff time for pruning, measured by the clock of the backup destination. Attachments written after the cutoff may
 // belong to an incremental backup that is still in progress.
 func (r *pruner) settled() (t time.Time) {
 	for _, f := range r.Fulls {
 		t = latest(t, lastWrite(f.objects))
 	}
-	if n := len(r.Increments); n > 0 && t.Sub(r.Increments[n-1].modified) < abandoned {
-		return r.Increments[n-1].modified
+	if n := len(r.Increments); n > 0 {
+		return latest(r.Increments[n-1].modified, t.Add(-abandoned))
 	}
 	return t
 }

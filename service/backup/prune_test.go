@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/s3"
 	"github.com/chatnode/chatnode/internal/s3/s3test"
 	"github.com/chatnode/chatnode/shard"
 )
@@ -258,5 +259,91 @@ func TestBrokenBackupDoesNotCoverTheWindow(t *testing.T) {
 				t.Errorf("with objects %s from backup %d on, pruning removed %+v, want %d of each", kind, firstBroken, got, wantRemoved)
 			}
 		}
+	}
+}
+
+// A lifecycle rule archives each daily backup before it leaves the retention period, with or without its manifests.
+func TestArchivedBackupsExpire(t *testing.T) {
+	t.Parallel()
+	for _, archived := range []string{"/g0001/", "/"} {
+		server := s3test.Start(t)
+		s := newScene(t, 1, server.Address("b"), Options{Layout: LayoutRows})
+		var objects []object
+		for range 5 {
+			objects = append(objects, must(s.objects.list(t.Context(), s.full().dir()))...)
+			s.talk("hello")
+			s.increment()
+			s.pass(day)
+		}
+		s.full()
+		for _, o := range objects {
+			if strings.Contains(o.name, archived) {
+				server.Archive("b/"+o.name, s3test.Glacier)
+			}
+		}
+		if got, err := s.Prune(t.Context(), 30*time.Hour); got.Backups != 2 || got.Increments != 2 {
+			t.Errorf("with %q archived, pruning removed %+v, want 2 of each: %v", archived, got, err)
+		}
+	}
+}
+
+// Increments are rare. One of them has stored an attachment shortly before a full backup ended, and has not been committed yet.
+func TestPruneSparesTheAttachmentOfARareIncrement(t *testing.T) {
+	t.Parallel()
+	s := newScene(t, 1, t.TempDir(), Options{})
+	s.full()
+	s.talk("hello")
+	s.increment()
+	s.age("", 2*abandoned)
+	check(t, s.put(t.Context(), unreferencedFile, nil))
+	s.age(filesDir, time.Minute)
+	s.full()
+	for _, want := range []int64{0, 1} {
+		if got := must(s.Prune(t.Context(), 0)); got.Files != want {
+			t.Errorf("pruning removed %+v, want %d files", got, want)
+		}
+		s.age(filesDir, abandoned)
+	}
+}
+
+// The destination accepts no objects, and has the lease of a pruning that crashed long ago.
+func TestPruneWithoutALease(t *testing.T) {
+	t.Parallel()
+	for _, refusal := range []error{syscall.ENOSPC, os.ErrPermission, s3.ErrRejected} {
+		s := newScene(t, 1, t.TempDir(), Options{Layout: LayoutRows})
+		s.full()
+		check(t, s.put(t.Context(), unreferencedFile, nil))
+		check(t, s.put(t.Context(), leasesDir+"x", nil))
+		s.age(filesDir, time.Hour)
+		s.age(leasesDir, time.Hour)
+		s.objects = hooked{s.objects, func(op, _ string) error {
+			if op == "create" {
+				return refusal
+			}
+			return nil
+		}}
+		if got, err := s.Prune(t.Context(), 0); err != nil || got.Files != 1 || s.exists(leasesDir+"x") {
+			t.Errorf("%v: pruning removed %+v: %v", refusal, got, err)
+		}
+	}
+}
+
+// The credentials of a continuous backup may not delete the lease of a pruning that has crashed.
+func TestEndedLeaseIsExaminedOnce(t *testing.T) {
+	t.Parallel()
+	s := &scene{t: t, Repository: open(t, t.TempDir(), Options{})}
+	check(t, s.put(t.Context(), leasesDir+"x", nil))
+	s.age(leasesDir, time.Hour)
+	s.objects = hooked{s.objects, func(op, _ string) error {
+		if op == "remove" {
+			return os.ErrPermission
+		}
+		return nil
+	}}
+	for range 3 {
+		check(t, s.awaitPruning(t.Context()))
+	}
+	if left := must(s.objects.list(t.Context(), logDir)); len(left) > 1 {
+		t.Errorf("the rounds have left %v", left)
 	}
 }

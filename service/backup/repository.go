@@ -81,6 +81,8 @@ type Repository struct {
 	unstored  *unstoredFiles
 
 	warnedOfConfig *sync.Once
+	rotation       *atomic.Pointer[Rotation] // of the latest full backup of this process, which may have failed
+	endedLeases    *sync.Map                 // the names of the leases that have ended, but could not be removed
 
 	usesLocalClock bool // false once [Repository.UseClock] has supplied the cluster's
 }
@@ -96,7 +98,7 @@ func Open(dest string, o Options) (p *Repository, err error) {
 	p = &Repository{o: o, pace: newPacer(o.Rate, o.AdaptRate), stream: make(chan struct{}, o.streams), spare: make(chan *partBuffer, 2*o.streams)}
 	p.temp = &tempSpace{batchFiles: cmp.Or(o.batchFiles, defaultBatchFiles), note: o.Note}
 	p.streaming, p.unstored, p.usesLocalClock = new(atomic.Int64), new(unstoredFiles), usesLocalClock
-	p.warnedOfConfig = new(sync.Once)
+	p.warnedOfConfig, p.rotation, p.endedLeases = new(sync.Once), new(atomic.Pointer[Rotation]), new(sync.Map)
 	info, absent := os.Stat(dest)
 	switch scheme, _, isURL := strings.Cut(dest, "://"); {
 	case isURL && scheme == "s3":

@@ -212,14 +212,17 @@ func (r *retainer) increments(ctx context.Context, want s3.Retention) error {
 		return nil
 	}
 	base := fulls[len(fulls)-1]
-	first, err := r.firstIncrementAfter(ctx, c, base)
+	reader := r.forRestore() // one unreadable increment must not fail every later backup
+	first, err := reader.firstIncrementAfter(ctx, c, base)
 	if err != nil || first == len(c.Increments) {
 		return err
 	}
 	needed := slices.Concat(base.objects, base.tables())
-	err = r.eachHeader(ctx, c.config, c.Increments[first:], func(inc Increment, h *header, err error) error {
+	var unread error
+	err = reader.eachHeader(ctx, c.config, c.Increments[first:], func(inc Increment, h *header, err error) error {
 		needed = append(needed, inc.object)
 		if isCorruption(err) {
+			unread = err
 			return nil
 		}
 		if err != nil {
@@ -236,6 +239,9 @@ func (r *retainer) increments(ctx context.Context, want s3.Retention) error {
 	})
 	if err != nil {
 		return err
+	}
+	if unread != nil {
+		r.warn(ctx, "cannot extend the Object Lock of the snapshots that an incremental backup may need", unread)
 	}
 	_, err = r.extendAll(ctx, needed, func(object) s3.Retention { return want })
 	return err

@@ -141,3 +141,27 @@ func TestRetentionOfAttachmentsIsExtendedInSteps(t *testing.T) {
 		t.Errorf("%d extensions in all, want about %d", total, want)
 	}
 }
+
+// In a bucket with Object Lock, the increments before and after the previous full backup may not be read.
+func TestUnreadableIncrementDoesNotFailLockedBackups(t *testing.T) {
+	t.Parallel()
+	server, notes := s3test.Start(t), ""
+	bucket := &lockedBucket{now: time.Now(), until: map[string]time.Time{}}
+	s := newScene(t, 1, server.Address("b"), Options{Note: func(text string) { notes += text }})
+	for range 2 {
+		s.full()
+		s.talk("hello")
+		s.increment()
+	}
+	server.Intercept(func(w http.ResponseWriter, r *http.Request) bool {
+		if r.Method == http.MethodGet && strings.Contains(r.URL.Path, logDir) {
+			s3test.Reject(w, http.StatusForbidden, "AccessDenied")
+			return true
+		}
+		return bucket.intercept(w, r)
+	})
+	s.full()
+	if !strings.Contains(notes, "cannot extend the Object Lock") {
+		t.Errorf("the notes are %q", notes)
+	}
+}

@@ -4,8 +4,10 @@ import (
 	"context"
 	"fmt"
 	"hash/crc32"
+	"maps"
 	"math"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -30,6 +32,9 @@ const (
 type Rotation struct {
 	Next int       `json:"next"` // the sector to read next
 	Time time.Time `json:"time"`
+
+	// Suspects are damaged objects that may have no marker. The next backup reads them again, so that their alert lasts.
+	Suspects []string `json:"suspects,omitempty"`
 }
 
 // share is a range of sectors, which may wrap around.
@@ -42,20 +47,33 @@ func (s share) has(name string) bool {
 	return int(sector-uint8(s.first)) < s.count
 }
 
+// lastRotation returns how far the verification has come. The argument `remembered` is nil, or from a backup that may have failed.
+func (c *Catalog) lastRotation(remembered *Rotation) (last Rotation) {
+	fulls := c.described()
+	if len(fulls) > 0 {
+		last.Time = fulls[len(fulls)-1].Started
+	}
+	for _, f := range fulls {
+		if f.Rotation != nil {
+			last = *f.Rotation
+		}
+	}
+	if remembered != nil && remembered.Time.After(last.Time) {
+		return *remembered
+	}
+	return last
+}
+
 // nextShare returns what a backup that begins now must read.
-func (c *Catalog) nextShare(now time.Time, period time.Duration) share {
+func (c *Catalog) nextShare(last Rotation, now time.Time, period time.Duration) share {
 	fulls := c.described()
 	if len(fulls) == 0 {
 		return everything
 	}
 	newest := fulls[len(fulls)-1]
-	last := Rotation{Time: newest.Started}
 	work := newest.Stored() + newest.Files.Bytes + newest.Files.Files*requestBytes
 	for _, f := range fulls {
 		work += f.Written()
-		if f.Rotation != nil {
-			last = *f.Rotation
-		}
 	}
 	for _, inc := range c.Increments {
 		work += inc.Bytes + requestBytes
@@ -80,16 +98,27 @@ func (t *fullBackup) inspect(ctx context.Context, m *Manifest) {
 	if t.o.VerifyEvery <= 0 {
 		return
 	}
-	due := c.nextShare(m.Started, t.o.VerifyEvery)
-	if t.verified, err = t.scan(ctx, c, scanOptions{share: due, inBackup: true}); err != nil {
+	last := c.lastRotation(t.rotation.Load())
+	due := scanOptions{share: c.nextShare(last, m.Started, t.o.VerifyEvery), suspects: map[string]bool{}, inBackup: true}
+	for _, name := range last.Suspects {
+		due.suspects[name] = true
+	}
+	v, err := t.scan(ctx, c, due)
+	if err == nil {
+		suspects := slices.Sorted(maps.Keys(v.corrupt))
+		m.Rotation = &Rotation{Next: (due.share.first + due.share.count) % sectors, Time: m.Started, Suspects: suspects[:min(len(suspects), faultsMax)]}
+		t.rotation.Store(m.Rotation)
+	} else {
 		t.warn(ctx, "cannot verify the earlier backups (allow reading them, or pass --verify-every 0 and run chatnode backup verify elsewhere)", err)
+	}
+	if err != nil && v.out.Damaged == 0 { // a partial result may raise an alert, but must not clear one
 		return
 	}
-	m.Rotation = &Rotation{Next: (due.first + due.count) % sectors, Time: m.Started}
-	if unreadable := t.verified.unreadable; len(unreadable) > 0 {
-		t.warn(ctx, fmt.Sprintf("cannot verify %d objects of the earlier backups (allow reading them, or pass --verify-every 0)", len(unreadable)), unreadable[0])
+	t.verified = v
+	if v.unreadable > 0 {
+		t.warn(ctx, fmt.Sprintf("cannot verify %d objects of the earlier backups (allow reading them, or pass --verify-every 0)", v.unreadable), v.unreadWhy)
 	}
-	if found := t.verified.out; found.Damaged > 0 {
+	if found := v.out; found.Damaged > 0 {
 		t.o.Note(fmt.Sprintf("warning: %d objects of the earlier backups are damaged; this backup stores those again that the cluster still has: %s",
 			found.Damaged, found.Faults[0]))
 	}
@@ -117,8 +146,11 @@ func (t *fullBackup) compareHistory(ctx context.Context, f *Full) {
 	if fork != nil {
 		f.ForkedFrom, forks.found = fork.earlier.name, append(forks.found, *fork)
 	}
-	for _, text := range forks.warnings() {
-		t.forked = true
+	warnings := forks.warnings()
+	if err == nil || len(warnings) > 0 {
+		t.forked = new(len(warnings) > 0)
+	}
+	for _, text := range warnings {
 		t.o.Note("WARNING: " + text)
 	}
 }
@@ -127,7 +159,7 @@ func (t *fullBackup) compareHistory(ctx context.Context, f *Full) {
 // finds out which damage remains.
 func (t *fullBackup) findings(ctx context.Context, completed bool) *tail.Findings {
 	v := t.verified
-	if v == nil && !t.forked {
+	if isForked := t.forked != nil && *t.forked; v == nil && !isForked {
 		return nil
 	}
 	out := &tail.Findings{Destination: t.identity(), Forked: t.forked}
@@ -137,11 +169,8 @@ func (t *fullBackup) findings(ctx context.Context, completed bool) *tail.Finding
 	if v == nil {
 		return out
 	}
-	out.Damaged, out.Repaired = v.out.Damaged, out.Repaired+v.repaired
-	if !completed && out.Damaged+out.Repaired == 0 { // it has not looked for forks, and must not clear their alert
-		return nil
-	}
-	if !completed || out.Damaged == 0 {
+	out.Damaged, out.Repaired = &v.out.Damaged, out.Repaired+v.repaired
+	if !completed || v.out.Damaged == 0 {
 		return out
 	}
 	after, err := v.rescan(ctx)
@@ -149,14 +178,14 @@ func (t *fullBackup) findings(ctx context.Context, completed bool) *tail.Finding
 		t.warn(ctx, "cannot check which of the damaged objects this backup has replaced", err)
 		return out
 	}
-	repaired := max(out.Damaged-after.out.Damaged, 0)
-	out.Damaged, out.Repaired = after.out.Damaged, out.Repaired+repaired
+	repaired := max(v.out.Damaged-after.out.Damaged, 0)
+	out.Damaged, out.Repaired = &after.out.Damaged, out.Repaired+repaired
 	if repaired > 0 {
 		t.o.Note(fmt.Sprintf("repaired %d damaged objects: check the storage of %s", repaired, t.Repository))
 	}
-	if out.Damaged > 0 {
+	if after.out.Damaged > 0 {
 		t.o.Note(fmt.Sprintf("WARNING: %d damaged objects could not be repaired, so some restore points are incomplete; chatnode backup verify lists them: %s",
-			out.Damaged, after.out.Faults[0]))
+			after.out.Damaged, after.out.Faults[0]))
 	}
 	return out
 }
@@ -164,10 +193,10 @@ func (t *fullBackup) findings(ctx context.Context, completed bool) *tail.Finding
 // identity returns the name under which the nodes remember the state of the repository. It must not depend on the host or the process.
 func (p *Repository) identity() string {
 	name := p.String()
-	if _, isS3 := p.objects.(*s3Backend); !isS3 {
-		if absolute, err := filepath.Abs(name); err == nil {
-			name = absolute
-		}
+	if b, isS3 := p.objects.(*s3Backend); isS3 {
+		name += "?endpoint=" + b.endpoint
+	} else if absolute, err := filepath.Abs(name); err == nil {
+		name = absolute
 	}
 	return strings.ToValidUTF8(name[:min(len(name), tail.DestinationBytesMax)], "")
 }
@@ -180,6 +209,9 @@ func (p *Repository) ReportVerification(ctx context.Context, src Source, v *Veri
 		return err
 	}
 	unexplained := failed && v.Damaged == 0 && !v.Forked // otherwise the alert would outlast the repair
-	findings := &tail.Findings{Destination: p.identity(), Damaged: v.Damaged, Forked: v.Forked, TestFailed: &unexplained}
+	findings := &tail.Findings{Destination: p.identity(), TestFailed: &unexplained}
+	if v.Faults != nil { // the verification has come to a result
+		findings.Damaged, findings.Forked = &v.Damaged, &v.Forked
+	}
 	return report(ctx, src, tail.Progress{Cluster: m.Cluster, Findings: findings})
 }

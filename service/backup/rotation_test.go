@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -29,11 +30,18 @@ func verifying(o Options, notes *string) Options {
 	return o
 }
 
+// reported is [tail.Findings] with zeros for what is unknown.
+type reported struct {
+	Destination       string
+	Damaged, Repaired int
+	Forked            bool
+}
+
 // lastFindings returns what the latest full backup has reported to the nodes.
-func (s *scene) lastFindings() (last tail.Findings) {
+func (s *scene) lastFindings() (last reported) {
 	for _, report := range s.Reports() {
-		if report.Full && report.Findings != nil {
-			last = *report.Findings
+		if f := report.Findings; report.Full && f != nil {
+			last = reported{f.Destination, *cmp.Or(f.Damaged, new(0)), f.Repaired, *cmp.Or(f.Forked, new(false))}
 		}
 	}
 	return last
@@ -108,7 +116,7 @@ func TestBackupFindsDamageInEveryKindOfObject(t *testing.T) {
 					flipLastBit(t, filepath.Join(s.dest, name))
 				}
 				s.full()
-				want := tail.Findings{Destination: s.dest, Damaged: 1}
+				want := reported{Destination: s.dest, Damaged: 1}
 				if tt.repairable {
 					want.Damaged, want.Repaired = 0, 1
 				}
@@ -153,7 +161,7 @@ func TestRotationReadsEverythingWithinItsPeriod(t *testing.T) {
 	const backups = 500
 	for range backups {
 		now = now.Add(time.Duration(random.Int64N(int64([]time.Duration{time.Hour, day, 4 * day}[random.IntN(3)]))))
-		due := c.nextShare(now, week)
+		due := c.nextShare(c.lastRotation(nil), now, week)
 		for i := range due.count {
 			lastRead[(due.first+i)%sectors] = now
 		}
@@ -326,4 +334,84 @@ func TestManifestsReplaceTheConfiguration(t *testing.T) {
 			}
 		}
 	})
+}
+
+func (s *scene) lastReport() *tail.Findings {
+	reports := s.Reports()
+	return reports[len(reports)-1].Findings
+}
+
+// The key of many attachments has been disabled, but the later ones are readable.
+func TestManyUnreadableObjectsAreDamage(t *testing.T) {
+	t.Parallel()
+	s := newScene(t, 1, t.TempDir(), verifying(Options{}, new(string)))
+	for i := range failuresMax {
+		s.share(fmt.Sprint(i, " is a file"))
+	}
+	s.full()
+	refused := must(s.objects.list(t.Context(), filesDir))[:failuresMax+8]
+	for _, o := range refused {
+		s.objects = unreadable{s.objects, o.name}
+	}
+	if f := s.full(); s.lastFindings().Damaged != len(refused) || len(f.Rotation.Suspects) != len(refused) {
+		t.Errorf("the backup reports %+v, and passes on %+v", s.lastFindings(), f.Rotation)
+	}
+}
+
+// One copy of a manifest may not be read.
+func TestUnreadableManifestIsReplacedByItsCopy(t *testing.T) {
+	t.Parallel()
+	s := newScene(t, 1, t.TempDir(), Options{})
+	s.objects = unreadable{s.objects, s.full().dir() + manifestFile}
+	must(s.Prune(t.Context(), day))
+	s.increment()
+	if v := must(s.Verify(t.Context())); v.Damaged != 1 || v.Until.IsZero() {
+		t.Errorf("Verify returned %+v", v)
+	}
+}
+
+// A backup fails after its verification, and a restore test fails before its own. Neither reports what it could not find out.
+func TestFailedCommandsReportOnlyWhatTheyKnow(t *testing.T) {
+	t.Parallel()
+	s := newScene(t, 1, t.TempDir(), verifying(Options{}, new(string)))
+	first := s.full()
+	s.pass(day)
+	s.objects = hooked{s.objects, func(op, name string) error {
+		if op == "create" && strings.Contains(name, "/g0001/") {
+			return fs.ErrPermission
+		}
+		return nil
+	}}
+	if _, err := s.Take(t.Context(), s.Cluster); err == nil || s.lastReport().Forked != nil {
+		t.Errorf("the backup returned %v, and reports %+v", err, s.lastReport())
+	}
+	if last := must(s.List(t.Context())).lastRotation(s.rotation.Load()); last.Time.Sub(first.Started) < day {
+		t.Errorf("the next attempt repeats the verification since %v", last.Time)
+	}
+	check(t, s.ReportVerification(t.Context(), s.Cluster, &Verified{}, true))
+	if got := s.lastReport(); got.Damaged != nil || got.Forked != nil || !*got.TestFailed {
+		t.Errorf("the test reports %+v", got)
+	}
+}
+
+// Two servers have a bucket of the same name.
+func TestDestinationsDifferByEndpoint(t *testing.T) {
+	t.Parallel()
+	if a, b := open(t, s3test.Start(t).Address("b"), Options{}), open(t, s3test.Start(t).Address("b"), Options{}); a.identity() == b.identity() {
+		t.Errorf("both are named %s", a.identity())
+	}
+}
+
+// An encrypted attachment goes to each kind of destination, whose draft must end up with the final header.
+func TestChecksumOfEncryptedFileInEveryDestination(t *testing.T) {
+	t.Parallel()
+	for _, dest := range []string{t.TempDir(), filepath.Join(t.TempDir(), "b.tar"), s3test.Start(t).Address("b")} {
+		writing, _ := withKeys()
+		s := newScene(t, 1, dest, writing)
+		s.share("a file")
+		s.full()
+		if v := s.wantIntact(); v.Files != 2 || v.UncheckedFiles > 0 {
+			t.Errorf("%s: Verify returned %+v", dest, v)
+		}
+	}
 }

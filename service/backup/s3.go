@@ -29,10 +29,11 @@ func failFast(ctx context.Context) context.Context {
 
 // s3Backend stores backup objects in an S3-compatible bucket.
 type s3Backend struct {
-	bucket  *s3.Bucket
-	url     string // the S3 URL without query options
-	backoff backoff.Policy
-	note    func(string)
+	bucket   *s3.Bucket
+	url      string // the S3 URL without query options
+	endpoint string // the server's host and port
+	backoff  backoff.Policy
+	note     func(string)
 }
 
 func openS3(dest string, o *Options) (*s3Backend, error) {
@@ -47,7 +48,7 @@ func openS3(dest string, o *Options) (*s3Backend, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &s3Backend{bucket: b, url: "s3://" + at.Bucket + "/" + at.Prefix, backoff: o.backoff, note: o.Note}, nil
+	return &s3Backend{bucket: b, url: "s3://" + at.Bucket + "/" + at.Prefix, endpoint: at.Endpoint.Host, backoff: o.backoff, note: o.Note}, nil
 }
 
 func (b *s3Backend) locate(name string) string { return b.url + name }
@@ -86,7 +87,7 @@ func finalError(ctx context.Context, err error) error {
 }
 
 func (b *s3Backend) create(name string) (draft, error) {
-	return &s3Draft{newSpool(""), b, name}, nil
+	return &s3Draft{spool{}, b, name}, nil
 }
 
 type s3Draft struct {
@@ -96,8 +97,12 @@ type s3Draft struct {
 }
 
 func (d *s3Draft) commit(ctx context.Context) error {
+	sum := sha256.New()
+	if _, err := io.Copy(sum, d.content()); err != nil {
+		return err
+	}
 	return d.in.retry(ctx, func() error {
-		return d.in.bucket.Put(ctx, d.name, d.content(), d.size, [sha256.Size]byte(d.sum.Sum(nil)))
+		return d.in.bucket.Put(ctx, d.name, d.content(), d.size, [sha256.Size]byte(sum.Sum(nil)))
 	})
 }
 

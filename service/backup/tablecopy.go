@@ -77,7 +77,7 @@ func (s *snapshotter) newTableCopier(ctx context.Context, g shard.GroupID) (*tab
 			delete(c.has, name)
 		}
 		// A marker that is older than its table is left over, because the destination forbids deletion.
-		if table, is := strings.CutSuffix(name, damagedSuffix); is && inDir && !o.modified.Before(c.has[table].modified) {
+		if table, is := strings.CutSuffix(name, damagedSuffix); is && inDir && o.marks(c.has[table]) {
 			c.damaged[c.dir+table] = true
 			delete(c.has, table)
 		}

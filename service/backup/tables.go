@@ -262,25 +262,6 @@ func (p *Repository) checkTable(ctx context.Context, o object, s salt, encrypted
 	return err
 }
 
-// hasTables returns an error if a table of a backup is missing or has the wrong size. The argument `sizes` is a listing of the tables, which
-// may be incomplete.
-func (p *Repository) hasTables(ctx context.Context, m *Manifest, sizes map[string]int64) error {
-	for _, want := range m.tables() {
-		if sizes[want.name] == want.size {
-			continue
-		}
-		switch o, err := p.objects.stat(ctx, want.name); {
-		case err != nil:
-			return err
-		case o == nil:
-			return damagef(want.name, "is missing")
-		case o.size != want.size:
-			return damagef(want.name, "has %d bytes, but the manifest records %d bytes", o.size, want.size)
-		}
-	}
-	return nil
-}
-
 // readListing reads the listing of a snapshot that consists of tables, and checks that the manifest references all of them.
 func (p *Repository) readListing(ctx context.Context, parts stream, g *Group, s salt) (*store.Listing, error) {
 	survey := store.NewSurvey()

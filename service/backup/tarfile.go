@@ -214,7 +214,7 @@ func (t *tarFile) close() {
 }
 
 func (t *tarFile) create(name string) (draft, error) {
-	return &tarDraft{newSpool(filepath.Dir(t.path)), t, name}, nil
+	return &tarDraft{spool{dir: filepath.Dir(t.path)}, t, name}, nil
 }
 
 type tarDraft struct {

@@ -26,13 +26,9 @@ func (s *tempSpace) newFile() *tempFile { return &tempFile{space: s} }
 
 func (s *tempSpace) bufferBytes() int { return 8 * s.batchFiles }
 
-// createUnlinked creates a file without a name, which a crash cannot leave behind. It prefers /var/tmp, because /tmp is often in memory.
-func createUnlinked() (*os.File, error) {
-	const pattern = "chatnode-backup-"
-	f, err := os.CreateTemp(cmp.Or(os.Getenv("TMPDIR"), "/var/tmp"), pattern)
-	if err != nil {
-		f, err = os.CreateTemp("", pattern)
-	}
+// createUnlinked creates a file without a name, which a crash cannot leave behind. The directory "" means the system default.
+func createUnlinked(dir string) (*os.File, error) {
+	f, err := os.CreateTemp(dir, "chatnode-backup-")
 	if err != nil {
 		return nil, err
 	}
@@ -70,7 +66,10 @@ func (t *tempFile) append(p []byte) {
 
 func (t *tempFile) flush() (err error) {
 	if t.file == nil {
-		if t.file, err = createUnlinked(); err != nil {
+		if t.file, err = createUnlinked(cmp.Or(os.Getenv("TMPDIR"), "/var/tmp")); err != nil { // /tmp is often in memory
+			t.file, err = createUnlinked("")
+		}
+		if err != nil {
 			return err
 		}
 	}

@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"maps"
 	"strings"
 	"sync"
 
@@ -16,20 +17,43 @@ const unstoredMax = 10 * pendingMax
 // safe for concurrent use.
 type unstoredFiles struct {
 	mu       sync.Mutex
-	reasons  map[fileID]error
-	overflow error // the reason for one that did not fit
+	reasons  map[fileID]unstoredReason
+	overflow unstoredReason // for the latest one that did not fit
+	fulls    int            // full backups that have begun
+}
+
+type unstoredReason struct {
+	err   error
+	fulls int // see [unstoredFiles]
 }
 
 func (u *unstoredFiles) add(id fileID, reason error) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if u.reasons == nil {
-		u.reasons = map[fileID]error{}
+		u.reasons = map[fileID]unstoredReason{}
 	}
 	if len(u.reasons) < unstoredMax {
-		u.reasons[id] = reason
+		u.reasons[id] = unstoredReason{reason, u.fulls}
 	} else {
-		u.overflow = reason
+		u.overflow = unstoredReason{reason, u.fulls}
+	}
+}
+
+// beginFull returns the function to call when a full backup has completed. That backup has tried every attachment that the cluster still
+// has, so the function forgets all earlier failures.
+func (u *unstoredFiles) beginFull() (completed func()) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	u.fulls++
+	this := u.fulls
+	return func() {
+		u.mu.Lock()
+		defer u.mu.Unlock()
+		maps.DeleteFunc(u.reasons, func(_ fileID, r unstoredReason) bool { return r.fulls < this })
+		if u.overflow.fulls < this {
+			u.overflow.err = nil
+		}
 	}
 }
 
@@ -50,12 +74,12 @@ func (p *Repository) Unstored() error {
 	for _, reason = range u.reasons {
 		break // any one serves as an example
 	}
-	if reason == nil {
+	if reason.err == nil {
 		return nil
 	}
 	return newError(opTake, chat.Unavailable,
 		"the backup lacks %d attachments or previews that the cluster still has (%s): fix the cause, then take a full backup, which stores them",
-		max(len(u.reasons), 1), humanize.Reason(reason))
+		max(len(u.reasons), 1), humanize.Reason(reason.err))
 }
 
 // isDeniedToNodes reports whether the nodes' bucket has an attachment, but does not let them read it. The nodes report that with the code

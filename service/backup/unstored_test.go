@@ -72,3 +72,13 @@ func TestFailedLastRoundIsAnError(t *testing.T) {
 	}})
 	wantError(t, err, chat.Unavailable, "the last incremental backup is incomplete")
 }
+
+// An attachment could not be stored, and has been deleted by the time of the next full backup.
+func TestFullBackupForgetsDeletedUnstoredAttachments(t *testing.T) {
+	t.Parallel()
+	s := newScene(t, 1, t.TempDir(), Options{})
+	s.unstored.add(fileID{}, errDown)
+	s.unstored.overflow.err = errDown
+	s.full()
+	check(t, s.Unstored())
+}

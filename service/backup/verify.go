@@ -96,30 +96,32 @@ type verifier struct {
 	keyIDs  []string // of the salts
 }
 
-// scan runs a [verifier].
+// scan runs a [verifier]. Even with an error, it returns what it has found so far.
 func (p *Repository) scan(ctx context.Context, c *Catalog, o scanOptions) (*verifier, error) {
 	v := &verifier{Repository: p, Catalog: c, scanOptions: o, files: p.temp.newIndex()}
 	defer v.files.close()
 	v.out = Verified{Increments: len(c.Increments), Interrupted: []string{}, Faults: []string{}}
 	v.corrupt, v.readable = map[string]bool{}, map[string]bool{}
 	maps.Copy(v.readable, o.readable)
-	for _, step := range []func(context.Context) error{v.tables, v.fulls, v.increments, v.attachments, v.recordRefused, v.removeStaleMarkers} {
-		if err := step(ctx); err != nil {
-			return nil, err
+	var err error
+	for _, step := range []func(context.Context) error{v.tables, v.fulls, v.increments, v.attachments, v.otherMarkers} {
+		if err = step(ctx); err != nil {
+			break
 		}
 	}
-	if v.out.Damaged == 0 {
-		return v, nil
+	v.recordRefused()
+	if err != nil || v.out.Damaged == 0 {
+		return v, err
 	}
 	if pruned, err := v.hasShrunk(ctx, v.Catalog); err != nil || !pruned {
 		return v, err
 	}
 	again, err := v.rescan(ctx) // what is missing may no longer be needed
 	if err != nil {
-		return nil, err
+		return v, err
 	}
 	again.out.UncheckedFiles, again.changedMarkers, again.repaired = v.out.UncheckedFiles, true, again.repaired+v.repaired
-	again.unreadable = append(v.unreadable, again.unreadable...)
+	again.unreadable, again.unreadWhy = v.unreadable, v.unreadWhy
 	return again, nil
 }
 
@@ -220,6 +222,7 @@ func (v *verifier) fulls(ctx context.Context) error {
 // manifests verifies both copies of a backup's manifest. During a backup, it replaces a damaged one.
 func (v *verifier) manifests(ctx context.Context, f *Full) error {
 	var intact []byte
+	var failure error
 	damage := map[string]error{manifestFile: damagef(f.dir()+manifestFile, "is missing"), manifestCopyFile: nil} // earlier releases store no copy
 	for _, o := range f.manifests() {
 		name := o.name[len(f.dir()):]
@@ -230,8 +233,11 @@ func (v *verifier) manifests(ctx context.Context, f *Full) error {
 		case isCorruption(err):
 			damage[name] = err
 		default:
-			return v.unread(err)
+			failure, damage[name] = err, damagef(o.name, "cannot be read: %v", err)
 		}
+	}
+	if failure != nil && intact == nil { // the credentials or the destination may be the cause
+		return v.unread(failure)
 	}
 	for name, why := range damage {
 		canRepair := v.inBackup && intact != nil

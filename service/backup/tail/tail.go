@@ -151,16 +151,23 @@ type Progress struct {
 // DestinationBytesMax limits the length of [Findings.Destination].
 const DestinationBytesMax = 512
 
-// Findings is the state of a backup destination, according to a full backup or to chatnode backup verify.
+// Findings is the state of a backup destination, according to a full backup or to chatnode backup verify. A field is nil if
+// the command could not find out.
 type Findings struct {
 	Destination string `json:"destination"`
-	Damaged     int    `json:"damaged,omitempty"`  // objects that kept backups need, and that are missing, corrupt or archived
+	Damaged     *int   `json:"damaged,omitempty"`  // objects that kept backups need, and that are missing, corrupt or archived
 	Repaired    int    `json:"repaired,omitempty"` // further ones that this backup has replaced
-	Forked      bool   `json:"forked,omitempty"`   // the backups belong to two histories of the cluster
+	Forked      *bool  `json:"forked,omitempty"`   // the backups belong to two histories of the cluster
 
 	// TestFailed is true if chatnode backup verify has failed for another reason than those above. It is nil in the report of a backup,
 	// which cannot tell.
 	TestFailed *bool `json:"test_failed,omitempty"`
+}
+
+// Valid reports whether a node may store the findings.
+func (f *Findings) Valid() bool {
+	isNegative := f.Repaired < 0 || f.Damaged != nil && *f.Damaged < 0
+	return !isNegative && len(f.Destination) <= DestinationBytesMax
 }
 
 // Overdue is how far a continuous backup is behind its schedule.
