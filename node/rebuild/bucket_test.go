@@ -284,3 +284,35 @@ func TestCanceledRestoreEmptiesTheBucket(t *testing.T) {
 		t.Errorf("the failure is %+v, and %d objects are left", last.Failure, left)
 	}
 }
+
+// The old cluster returns and claims the prefix while a canceled restore is listing it.
+func TestDiscardingStopsWhenTheOldClusterReturns(t *testing.T) {
+	m := newMedia(t)
+	w := &waiting{t: t, dirs: map[string]string{"a:1": t.TempDir()}, capacity: 1 << 30}
+	w.configure = func(_ string, o *Options) { o.OpenBucket = m.opener("p") }
+	_, cluster := w.wantCluster(Spec{Dest: m.place.String()})
+	before := m.s3.Objects(t)
+	bucket, err := m.opener("p")()
+	check(t, err)
+	defer bucket.Close()
+
+	var returned atomic.Bool
+	m.s3.Intercept(func(_ http.ResponseWriter, r *http.Request) bool {
+		if r.URL.Query().Has("list-type") && returned.CompareAndSwap(false, true) {
+			if err := bucket.Claim(t.Context(), "c-1"); err != nil {
+				t.Error(err)
+			}
+		}
+		return false
+	})
+	check(t, bucket.DiscardRestore(t.Context(), cluster))
+	after := m.s3.Objects(t)
+	for key := range before {
+		if _, kept := after[key]; !kept && key != "p/chatnode-restore" {
+			t.Errorf("%s was deleted from a prefix that the old cluster owns", key)
+		}
+	}
+	if !returned.Load() {
+		t.Error("the prefix was not listed")
+	}
+}
