@@ -20,6 +20,9 @@ import (
 // ErrRejected matches the errors that a retry will not fix.
 var ErrRejected = errors.New("the S3 server rejected the request")
 
+// ErrFull matches the error of a server that has no space left, such as MinIO. It is no [ErrRejected], because space may be freed.
+var ErrFull = errors.New("the S3 server is full")
+
 // rejection is an [ErrRejected] that carries the server's message.
 type rejection string
 
@@ -100,6 +103,8 @@ func (c *call) explain(err error) error {
 			code = chat.NotFound
 		}
 		switch {
+		case response.StatusCode == http.StatusInsufficientStorage:
+			err = fmt.Errorf("%w: %s", ErrFull, text)
 		case c.bucket.mayPass(response):
 			err = errors.New(text)
 		case response.Code == "InvalidObjectState":

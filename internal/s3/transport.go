@@ -60,6 +60,7 @@ func (t checkedTransport) RoundTrip(req *http.Request) (*http.Response, error) {
 		code = minio.Conflict
 	}
 	switch {
+	case resp.StatusCode == http.StatusInsufficientStorage: // see [ErrFull]
 	case isTemporary(resp.StatusCode, code):
 		resp.StatusCode = http.StatusServiceUnavailable // the library retries by status, and knows only some of the codes
 	case succeeded && code != "":

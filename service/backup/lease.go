@@ -9,6 +9,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/s3"
 	"github.com/chatnode/chatnode/shard/store"
 )
 
@@ -32,7 +33,7 @@ func (r *pruner) underLease(ctx context.Context, remove func(context.Context) er
 	err := r.put(leased, lease, nil)
 	// A destination that accepts no objects must still be pruned, so the check alone has to do. Tables are the exception: a backup that has
 	// lost one is useless.
-	isUnleased := r.snapshotTimes != nil && (isRefusal(err) || store.IsNoSpace(err))
+	isUnleased := r.snapshotTimes != nil && (isRefusal(err) || store.IsNoSpace(err) || errors.Is(err, s3.ErrFull))
 	if err != nil && !isUnleased {
 		return err
 	}

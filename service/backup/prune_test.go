@@ -2,6 +2,7 @@ package backup
 
 import (
 	"io"
+	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
@@ -325,6 +326,26 @@ func TestPruneWithoutALease(t *testing.T) {
 		if got, err := s.Prune(t.Context(), 0); err != nil || got.Files != 1 || s.exists(leasesDir+"x") {
 			t.Errorf("%v: pruning removed %+v: %v", refusal, got, err)
 		}
+	}
+}
+
+// A full MinIO rejects even the empty object of a lease, and only pruning can make room.
+func TestPruneAFullBucket(t *testing.T) {
+	t.Parallel()
+	server := s3test.Start(t)
+	s := newScene(t, 1, server.Address("b"), Options{Layout: LayoutRows})
+	s.full()
+	check(t, s.put(t.Context(), unreferencedFile, nil))
+	time.Sleep(1100 * time.Millisecond) // S3 reports times in seconds, and the object must be older than the next backup
+	s.full()
+	server.Intercept(func(w http.ResponseWriter, r *http.Request) bool {
+		if r.Method == http.MethodPut {
+			s3test.Reject(w, http.StatusInsufficientStorage, "XMinioStorageFull")
+		}
+		return r.Method == http.MethodPut
+	})
+	if got, err := s.Prune(t.Context(), 0); err != nil || got.Files != 1 {
+		t.Errorf("pruning removed %+v: %v", got, err)
 	}
 }
 
