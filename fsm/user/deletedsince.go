@@ -28,16 +28,29 @@ func AllDeleted(r fsm.Reader, group uint32, slots *shard.SlotSet) (deleted []cha
 	return deleted, err
 }
 
+// ActiveInRow returns the user of a row, if it is the row of an account that is not deleted.
+func ActiveInRow(key, val []byte) (u chat.UserID, ok bool) {
+	if kind, _ := cutKind(key); kind != kindAccount || key[fsm.GroupBytes] != fsm.AreaUser {
+		return "", false
+	}
+	a, err := readAccount(key, val)
+	return a.User, err == nil && a.Flags&Deleted == 0
+}
+
+func readAccount(key, val []byte) (Account, error) {
+	val, err := fsm.VerifyChecksum(key, val)
+	if err != nil {
+		return Account{}, err
+	}
+	return readRow[Account](val)
+}
+
 func eachAccountIn(r fsm.Reader, group uint32, slots *shard.SlotSet, fn func(*Account) error) error {
 	return fsm.ScanSlots(r, group, fsm.AreaUser, slots, func(key, val []byte) error {
 		if kind, _ := cutKind(key); kind != kindAccount {
 			return nil
 		}
-		val, err := fsm.VerifyChecksum(key, val)
-		if err != nil {
-			return err
-		}
-		a, err := readRow[Account](val)
+		a, err := readAccount(key, val)
 		if err != nil {
 			return err
 		}

@@ -68,6 +68,19 @@ func (n *nameSet) addFrom(state *store.GroupState, slots *shard.SlotSet) error {
 	})
 }
 
+// addRow adds the conversation or the account that a single row names, if any.
+func (n *nameSet) addRow(key, value []byte) {
+	if len(key) <= fsm.GroupBytes {
+		return
+	}
+	if _, id, ok := fsm.CutUser(key[fsm.GroupBytes+1:]); ok && key[fsm.GroupBytes] == fsm.AreaMark {
+		n.convs[chat.ConvID(id)] = true
+	}
+	if u, ok := user.ActiveInRow(key, value); ok {
+		n.users[u] = true
+	}
+}
+
 // addJoined adds the conversations that have members. Their read state rows are in other tables than their own rows.
 func (n *nameSet) addJoined(v *store.View, g uint32, slots *shard.SlotSet) error {
 	return v.Scan(fsm.AppendPrefix(nil, g, fsm.AreaMark), fsm.AppendPrefix(nil, g, fsm.AreaMark+1), false, func(key, _ []byte) (bool, error) {

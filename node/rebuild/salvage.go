@@ -48,6 +48,11 @@ func (b *builder) surveyPieces(ctx context.Context, g shard.GroupID, effort back
 	}
 	out := Survey{Damage: damageOf(b.point, g, salvaged)}
 	restored, missing := newNameSet(), newNameSet()
+	if len(out.Damage.Losses) > 0 {
+		for _, table := range salvaged.DamagedTables {
+			b.point.EachReadableRow(ctx, table, missing.addRow)
+		}
+	}
 	for i := range salvaged.Pieces {
 		piece := &salvaged.Pieces[i]
 		loaded, err := b.loadScratch(ctx, b.src, Holder{Group: piece.Group, Detour: piece.Detour}, missing)

@@ -164,6 +164,28 @@ func TestDamagedTableCostsOnlyItsSlots(t *testing.T) {
 	}
 }
 
+// TestDamagedTablesNameTheirRows flips a bit in the first block of each table of a Raft group, so that only the other blocks have its names.
+func TestDamagedTablesNameTheirRows(t *testing.T) {
+	t.Parallel()
+	c := newBusyCluster(t, 1, backup.LayoutTables, false)
+	c.work(400)
+	c.full()
+	for _, key := range c.objects("/tables/g0001/") {
+		content := slices.Clone(c.bucket.Objects(t)[key])
+		content[10] ^= 1
+		c.bucket.Store(t, key, content)
+	}
+	losses := c.restoreDamaged(t, Options{})
+	if len(losses) != 1 {
+		t.Fatalf("the losses are %+v", losses)
+	}
+	for key := range c.versions {
+		if (c.GroupOf(key) == 1) != isNamed(&losses[0].Affected, key) {
+			t.Errorf("%s is wrongly named or left out in %+v", key, losses[0].Affected)
+		}
+	}
+}
+
 // TestHolesComeFromAnEarlierBackup removes a table that only the later of two backups has. Its slots go back to the earlier backup, and no others.
 func TestHolesComeFromAnEarlierBackup(t *testing.T) {
 	t.Parallel()

@@ -26,6 +26,13 @@ func (e *examiner) findHoles(ctx context.Context, c *chain, d *Detour) (usable b
 		return true, err
 	}
 	e.omitted, d.Omitted = omitted, strings.Join(omitted, " ")
+	if e.out.DamagedTables == nil && c.key == nil {
+		for _, t := range listing.Tables {
+			if o := c.tableObject(s, t); e.checked[o.name] != nil {
+				e.out.DamagedTables = append(e.out.DamagedTables, DamagedTable{o})
+			}
+		}
+	}
 	if e.effort == WholeChains || len(omitted) == len(listing.Tables) {
 		return false, nil
 	}
@@ -78,4 +85,13 @@ func (e *examiner) readTable(ctx context.Context, o object, s salt) ([]byte, err
 	}
 	defer r.Close()
 	return io.ReadAll(r)
+}
+
+// DamagedTable is a table object that is not encrypted, so that its intact blocks can still be read.
+type DamagedTable struct{ object }
+
+// EachReadableRow visits the rows that remain of a damaged table. They show what is lost, but are too incomplete to be restored.
+func (pt *Point) EachReadableRow(ctx context.Context, t DamagedTable, visit func(key, value []byte)) {
+	content, _ := pt.repo.get(ctx, t.name, 0, max(t.size-trailerBytes, 0)) // its damage has been reported
+	store.EachReadableRow(content, visit)
 }

@@ -34,6 +34,8 @@ type Salvaged struct {
 	Pieces []Piece       // the latest first
 	Lost   shard.SlotSet // the slots that are in no piece, including some that the group never had
 	Causes []string      // the first few problems that were found
+
+	DamagedTables []DamagedTable // of the latest snapshot that has any
 }
 
 // Effort says how [Point.Salvage] examines and combines chains.

@@ -61,24 +61,54 @@ func spanOfTable(content []byte, err error) (span keySpan, _ error) {
 	if err != nil {
 		return span, err
 	}
+	err = withTableIter(content, func(it sstable.Iterator) {
+		if row := it.First(); row != nil {
+			span.first = slices.Clone(row.K.UserKey)
+		}
+		if row := it.Last(); row != nil {
+			span.last = slices.Clone(row.K.UserKey)
+		}
+	})
+	if err == nil && (span.first == nil || span.last == nil) {
+		err = Corrupt("table", errors.New("it has no rows"))
+	}
+	return span, err
+}
+
+// EachReadableRow visits the rows of a damaged table file from both ends, up to the first blocks that fail their checksums. It visits none
+// if the table's index is damaged. Other tables may have replaced or deleted the rows, and a row may be visited twice.
+func EachReadableRow(content []byte, visit func(key, value []byte)) {
+	for _, forward := range []bool{true, false} {
+		err := withTableIter(content, func(it sstable.Iterator) {
+			start, next := it.First, it.Next
+			if !forward {
+				start, next = it.Last, it.Prev
+			}
+			for row := start(); row != nil; row = next() {
+				isSet := row.Kind() == pebble.InternalKeyKindSet || row.Kind() == pebble.InternalKeyKindSetWithDelete
+				if value, _, err := row.Value(nil); isSet && err == nil {
+					visit(row.K.UserKey, value)
+				}
+			}
+		})
+		if err == nil {
+			return
+		}
+	}
+}
+
+// withTableIter calls `use` with an iterator over a table file, and returns the iterator's error.
+func withTableIter(content []byte, use func(sstable.Iterator)) error {
 	options := new(pebble.Options)
 	options.EnsureDefaults()
 	table, err := sstable.NewMemReader(content, options.MakeReaderOptions())
 	if err != nil {
-		return span, err
+		return err
 	}
 	it, err := table.NewIter(sstable.NoTransforms, nil, nil, sstable.AssertNoBlobHandles)
 	if err != nil {
-		return span, errors.Join(err, table.Close())
+		return errors.Join(err, table.Close())
 	}
-	if row := it.First(); row != nil {
-		span.first = slices.Clone(row.K.UserKey)
-	}
-	if row := it.Last(); row != nil {
-		span.last = slices.Clone(row.K.UserKey)
-	}
-	if err = errors.Join(it.Close(), table.Close()); err == nil && (span.first == nil || span.last == nil) {
-		err = Corrupt("table", errors.New("it has no rows"))
-	}
-	return span, err
+	use(it)
+	return errors.Join(it.Close(), table.Close())
 }

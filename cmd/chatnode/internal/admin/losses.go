@@ -58,7 +58,7 @@ func lossLines(l *rebuild.Loss) []string {
 		add("lost conversations", nameList(l.Affected.Conversations))
 		add("lost accounts", nameList(l.Affected.Users))
 		add("lost settings", strings.Join(l.Settings(), "; "))
-		add("not listed", "any conversations and accounts that only the damaged objects name")
+		add("not listed", "any conversations and accounts that only the damaged data names")
 	default:
 		lines = append(lines, fmt.Sprintf("%s: writes after %s cannot be restored", inSlots, backup.FormatTime(l.After)))
 		add("warning", "messages that were deleted after that time reappear, and access that was revoked since is granted again")
@@ -67,7 +67,7 @@ func lossLines(l *rebuild.Loss) []string {
 		add("conversations that may lose writes", nameList(l.AtRisk.Conversations))
 		add("accounts that may lose changes", nameList(l.AtRisk.Users))
 		add("settings that may lose changes", strings.Join(l.Settings(), "; "))
-		add("not listed", "any that only the damaged objects name, or that were moving between Raft groups")
+		add("not listed", "any that only the damaged data names, or that were moving between Raft groups")
 	}
 	for _, cause := range l.Causes {
 		add("cause", cause)
