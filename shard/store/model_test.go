@@ -8,6 +8,7 @@ import (
 	"slices"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
@@ -484,6 +485,32 @@ func TestBudget(t *testing.T) {
 	}
 	if n := len(viewRows(t, g)); last != batches || n != batches {
 		t.Errorf("%d batches, %d rows, want %d", last, n, batches)
+	}
+}
+
+// A request may still be reading a table when its node stops.
+func TestCloseWaitsForViews(t *testing.T) {
+	t.Parallel()
+	s, err := store.OpenState(t.TempDir(), store.StateOptions{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	g := group(t, s, 1)
+	put(t, g, 1, map[int]string{1: "a"})
+	if err := g.Barrier(); err != nil {
+		t.Fatal(err)
+	}
+	v, err := g.View()
+	if err != nil {
+		t.Fatal(err)
+	}
+	closed := make(chan error, 1)
+	go func() { closed <- s.Close() }()
+	time.Sleep(100 * time.Millisecond) // long enough for a Close that does not wait
+	rows := 0
+	err = v.Scan(fsm.AppendPrefix(nil, 1, 0), fsm.AppendPrefix(nil, 1, 0xff), false, func(_, _ []byte) (bool, error) { rows++; return true, nil })
+	if err = errors.Join(err, v.Close(), <-closed); err != nil || rows == 0 {
+		t.Errorf("read %d rows: %v", rows, err)
 	}
 }
 

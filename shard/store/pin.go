@@ -100,7 +100,9 @@ func (t *TableSnapshot) capture() (err error) {
 		return err
 	}
 	lower, upper := groupSpan(g.id)
-	t.turn = s.readers.enter()
+	if t.turn, err = s.enterReader(); err != nil {
+		return err
+	}
 	if t.it, err = s.db.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: upper}); err != nil { // keeps the files until they are linked
 		s.readers.leave(t.turn)
 		return readError("snapshot", err)

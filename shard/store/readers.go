@@ -15,6 +15,9 @@ const (
 	readersWait = time.Minute
 )
 
+// readersWaitAtClose is how long closing the state waits for readers, such as a request that has outlived the node's shutdown timeout.
+const readersWaitAtClose = 5 * time.Second
+
 // readers counts the open views and snapshots in two counters, called generations. A purge of deleted data directs new
 // readers to the other counter, and then waits for the readers that were opened before the purge, because each of them
 // keeps the old tables of every Raft group on disk.
@@ -46,4 +49,22 @@ func (r *readers) wait(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// enterReader calls [readers.enter] unless the state is closed. It checks that afterwards, so that either the reader sees the closing, or
+// [State.awaitReaders] sees the reader.
+func (s *State) enterReader() (turn uint32, _ error) {
+	turn = s.readers.enter()
+	if err := s.usable(); err != nil {
+		s.readers.leave(turn)
+		return 0, err
+	}
+	return turn, nil
+}
+
+// awaitReaders lets the open readers of a closed state finish, because Pebble panics if it is closed under an iterator.
+func (s *State) awaitReaders() {
+	for waited := time.Duration(0); waited < readersWaitAtClose && s.readers.open[0].Load()+s.readers.open[1].Load() > 0; waited += readersPoll {
+		time.Sleep(readersPoll)
+	}
 }

@@ -61,7 +61,10 @@ func (g *GroupState) Snapshot() (*Snapshot, error) {
 		return nil, err
 	}
 	lower, upper := groupSpan(g.id)
-	turn := g.s.readers.enter()
+	turn, err := g.s.enterReader()
+	if err != nil {
+		return nil, err
+	}
 	g.swapMu.RLock()
 	it, err := g.s.db.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: upper})
 	g.swapMu.RUnlock()

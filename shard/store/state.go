@@ -177,8 +177,8 @@ func (s *State) Group(g shard.GroupID) (*GroupState, error) {
 // Err returns the error after which the store accepts no more writes, or nil.
 func (s *State) Err() error { return s.fatal.Err() }
 
-// Close makes the state durable and frees the files. Views, snapshots and
-// installs must have been closed. After a failed write it frees nothing: the
+// Close makes the state durable and frees the files. It waits briefly for views and
+// snapshots, but installs must have been closed. After a failed write it frees nothing: the
 // process is to end. What finds no space stays in the log, from which it comes back.
 func (s *State) Close() error {
 	s.mu.Lock()
@@ -189,6 +189,7 @@ func (s *State) Close() error {
 	s.closed.Store(true)
 	s.mu.Unlock()
 	close(s.stop)
+	s.awaitReaders()
 	err := s.fatal.Outlast(s.finish)
 	if errors.Is(err, ErrClosed) {
 		s.log.Warn("the disk is full, so recent state changes were not written to disk; they will be recovered from the Raft log at the next start")

@@ -46,7 +46,10 @@ func (g *GroupState) View() (*View, error) {
 // viewOver adds the tables of this moment to mem, which was taken before: what
 // left memory since then is in them. It gives nil when they have more than that.
 func (g *GroupState) viewOver(mem memory) (*View, error) {
-	turn := g.s.readers.enter()
+	turn, err := g.s.enterReader()
+	if err != nil {
+		return nil, err
+	}
 	it, err := g.s.db.NewIter(&pebble.IterOptions{LowerBound: g.lower, UpperBound: g.upper})
 	if err != nil {
 		g.s.readers.leave(turn)
