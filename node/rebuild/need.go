@@ -7,6 +7,8 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/humanize"
+	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/shard/placement"
 )
 
 // This file computes the disk space that a plan needs on a node, from the dry run until the abandoned data is deleted. The dry run reports
@@ -108,15 +110,14 @@ type holding struct {
 // need returns the space that a node needs.
 func (p *Plan) need(node int, m *Machine) Need {
 	n, h := Need{Logs: roomLeast, Reserve: m.ReserveBytes}, holding{}
-	files := p.nodeFileBytes()
+	files, refills := p.nodeFileBytes(), p.refills(m.Headroom)
 	for i, size := range p.From.sizes(len(p.Replicas)) {
 		at := slices.IndexFunc(p.Replicas[i], func(r Replica) bool { return r.Node == node })
 		if at < 0 {
-			if share := p.missingShare(i, m.Headroom); share > 0 {
-				tables := uint64(share * float64(size))
-				n.MissingReplicas += withMargin(tables)
-				n.Attachments += uint64(share * float64(files[i]))
-				h.tables, h.largest, h.spare = h.tables+tables, max(h.largest, size), max(h.spare, size+files[i])
+			if slices.Contains(refills[i], p.Nodes[node].ID) {
+				n.MissingReplicas += withMargin(size)
+				n.Attachments += files[i]
+				h.tables, h.largest, h.spare = h.tables+size, max(h.largest, size), max(h.spare, size+files[i])
 			}
 			continue
 		}
@@ -159,17 +160,12 @@ func (n *Need) addHeadroom(m *Machine, h *holding) {
 	n.Ballast = m.Headroom.BallastBytes
 }
 
-// missingShare is the part of a Raft group that the new cluster will copy to each node that has no replica of it.
-func (p *Plan) missingShare(i int, h *Headroom) float64 {
+// refills returns, for each Raft group, the nodes to which the new cluster will copy its missing replicas. They count only as headroom.
+func (p *Plan) refills(h *Headroom) [][]shard.NodeID {
 	if h == nil {
-		return 0
+		return make([][]shard.NodeID, len(p.Replicas))
 	}
-	has := len(p.Replicas[i])
-	missing := min(h.Replicas, len(p.Nodes)) - has
-	if missing <= 0 {
-		return 0
-	}
-	return float64(missing) / float64(len(p.Nodes)-has)
+	return placement.Refills(p.view(), placement.Rules{Replicas: h.Replicas, MetaVoters: 1})
 }
 
 // temporaryBytes is the size of the temporary stores on a node that builds Raft groups of the given sizes.

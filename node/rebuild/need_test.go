@@ -66,12 +66,21 @@ func TestNeeds(t *testing.T) {
 		},
 		"recovery with a replica on another node": {
 			[]change{recovery, withFiles, func(p *Plan, _ *Machine) {
-				p.Nodes, p.Replicas[0][0].Node = append(p.Nodes, shard.Node{ID: "n2"}), 1
+				p.Nodes, p.Replicas[0][0].Node = append(p.Nodes, shard.Node{ID: "n2", State: shard.Active}), 1
 			}},
 			Need{Tables: 400, Attachments: 40, SearchIndex: 2400, Compactions: 3000, MissingReplicas: 2110},
 		},
+		"recovery with empty nodes, which get the missing replicas": {
+			[]change{recovery, withFiles, func(p *Plan, _ *Machine) {
+				for _, id := range []shard.NodeID{"n2", "n3", "n4"} {
+					p.Nodes = append(p.Nodes, shard.Node{ID: id, State: shard.Active})
+				}
+				p.Replicas[0][0].Node = 1
+			}},
+			Need{Tables: 400, Attachments: 30, SearchIndex: 1800, Compactions: 3000},
+		},
 	} {
-		p := &Plan{From: Origin{Groups: 2, DiskBytes: []uint64{1000, 3000}}, Nodes: []shard.Node{{ID: "n1"}}, Replicas: [][]Replica{{{}}, {{}}}}
+		p := &Plan{From: Origin{Groups: 2, DiskBytes: []uint64{1000, 3000}}, Nodes: []shard.Node{{ID: "n1", State: shard.Active}}, Replicas: [][]Replica{{{}}, {{}}}}
 		m := &Machine{AtOnce: 2, Headroom: &Headroom{SearchIndex: true, Replicas: 3}}
 		for _, change := range tt.changes {
 			change(p, m)

@@ -93,19 +93,19 @@ func (p *Plan) keepOldReplicas(old *OldCluster, replicas int) {
 
 // place assigns the Raft groups that have no replicas yet to the machines, and checks that each machine has room for its share.
 func (p *Plan) place(machines []Machine, replicas int) error {
-	view := &placement.View{Map: &shard.Map{Groups: make([]shard.Group, 1+len(p.Replicas))}, Nodes: map[shard.NodeID]placement.NodeView{}}
 	index, largest := map[shard.NodeID]int{}, slices.Max(p.From.sizes(len(p.Replicas)))
 	for i := range machines {
+		p.Nodes, index[machines[i].ID] = append(p.Nodes, machines[i].Node), i
+	}
+	view := p.view()
+	for i := range machines {
 		m := &machines[i]
-		p.Nodes, index[m.ID] = append(p.Nodes, m.Node), i
 		free := int64(m.FreeBytes+m.FilesFree) - int64(m.ReserveBytes+roomLeast+largest)
 		view.Nodes[m.ID] = placement.NodeView{Up: true, FreeBytes: max(free, 1)}
 	}
-	view.Map.Nodes = p.sortedNodes()
 	var sizes []int64
 	files := p.nodeFileBytes()
 	for i, size := range p.From.sizes(len(p.Replicas)) {
-		view.Map.Groups[i+1] = shard.Group{ID: groupAt(i), Replicas: p.voters(i)}
 		bytes := withMargin(size) + files[i]
 		if h := machines[0].Headroom; h != nil && h.SearchIndex {
 			bytes += size * indexPercent / 100
@@ -123,6 +123,18 @@ func (p *Plan) place(machines []Machine, replicas int) error {
 		errs = append(errs, p.checkRoom(i, &machines[i]))
 	}
 	return errors.Join(errs...)
+}
+
+// view describes the plan to the placement planner. All nodes are up, and their free space is unknown.
+func (p *Plan) view() *placement.View {
+	v := &placement.View{Map: &shard.Map{Nodes: p.sortedNodes(), Groups: make([]shard.Group, 1)}, Nodes: map[shard.NodeID]placement.NodeView{}}
+	for _, n := range p.Nodes {
+		v.Nodes[n.ID] = placement.NodeView{Up: true}
+	}
+	for i := range p.Replicas {
+		v.Map.Groups = append(v.Map.Groups, shard.Group{ID: groupAt(i), Replicas: p.voters(i)})
+	}
+	return v
 }
 
 // spreadWork makes each node build about equally many Raft groups.

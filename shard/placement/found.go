@@ -65,6 +65,26 @@ func Restored(v *View, r Rules, sizes []int64) [][]shard.NodeID {
 	return all
 }
 
+// Refills predicts the nodes to which the planner will copy the replicas that Raft groups lack, if every node has room. The result is
+// indexed like that of [Restored].
+func Refills(v *View, r Rules) [][]shard.NodeID {
+	p := &planner{v: v, r: r}
+	p.measure()
+	all := make([][]shard.NodeID, len(v.Map.Groups)-1)
+	for i := range all {
+		g := &v.Map.Groups[i+1]
+		for len(g.Replicas)+len(all[i]) < p.copies(g.ID) {
+			id, ok := p.best(slices.Concat(g.Replicas, all[i]), g, "")
+			if !ok {
+				break
+			}
+			all[i] = append(all[i], id)
+			p.addLoad(id, 1)
+		}
+	}
+	return all
+}
+
 // beginning reports whether a newly added group is still at epoch 1, the first version of its placement. At that epoch,
 // each of the group's nodes bootstraps the group by writing the first Raft log entry. The group must move to a later
 // epoch before it receives slots. From then on, a replica whose disk is wiped starts empty and without a vote, instead
