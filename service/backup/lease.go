@@ -33,7 +33,8 @@ func (r *pruner) underLease(ctx context.Context, remove func(context.Context) er
 	err := r.put(leased, lease, nil)
 	// A destination that accepts no objects must still be pruned, so the check alone has to do. Tables are the exception: a backup that has
 	// lost one is useless.
-	isUnleased := r.snapshotTimes != nil && (isRefusal(err) || store.IsNoSpace(err) || errors.Is(err, s3.ErrFull))
+	acceptsNothing := isRefusal(err) || store.IsNoSpace(err) || errors.Is(err, s3.ErrFull)
+	isUnleased := r.snapshotTimes != nil && acceptsNothing
 	if err != nil && !isUnleased {
 		return err
 	}

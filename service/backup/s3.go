@@ -58,7 +58,8 @@ func (b *s3Backend) close() { b.bucket.Close() }
 // shouldRetry reports whether a request should be retried after failure number `try`. If so, it waits for the backoff delay first.
 func (b *s3Backend) shouldRetry(ctx context.Context, try int, err error) bool {
 	isFinal := errors.Is(err, s3.ErrRejected) || errors.Is(err, s3.ErrFull)
-	if err == nil || isFinal || try >= s3TriesMax || ctx.Err() != nil || ctx.Value(failFastKey{}) != nil {
+	mayWait := try < s3TriesMax && ctx.Err() == nil && ctx.Value(failFastKey{}) == nil
+	if err == nil || isFinal || !mayWait {
 		return false
 	}
 	if try == 2 { // occasional errors are normal, so report only the second failure
