@@ -363,7 +363,8 @@ func (h *history) loseQuorumAndRecover(t *testing.T, v *vault, c *clustertest.Cl
 		n.LaunchWaiting(t, "--abandon", r.Cluster)
 	}
 	wantExit(t, v.start(t, c, "init", "--recover"), 1, "--accept-loss")
-	wantExit(t, v.start(t, c, "init", "--recover", "--accept-loss"), 0, "on 7 nodes")
+	// Depending on where the replicas are, these disks may lack the headroom for compacting every linked table.
+	wantExit(t, v.start(t, c, "init", "--recover", "--accept-loss", "--no-headroom"), 0, "on 7 nodes")
 	waitUntilSettled(t, c)
 
 	// The final share excludes the old cluster's data, which a restart without --abandon deletes.
