@@ -21,7 +21,7 @@ const (
 	ReasonWrongPassword          Reason = "wrong_password"            // the current password of a signed-in user is wrong
 	ReasonPasswordTooShort       Reason = "password_too_short"        // a new password has fewer than Args.Limit characters
 	ReasonPasswordTooLong        Reason = "password_too_long"         // a new password is too long
-	ReasonPasswordSignInDisabled Reason = "password_sign_in_disabled" // the server accepts only single sign-on
+	ReasonPasswordSignInDisabled Reason = "password_sign_in_disabled" // the server or the account accepts only single sign-on
 	ReasonAccountDisabled        Reason = "account_disabled"          // the account has been disabled or deleted
 	ReasonLinkExpired            Reason = "link_expired"              // a sign-in link is invalid, has expired or has been used
 	ReasonNotServerAdmin         Reason = "not_server_admin"          // the user is not a server administrator

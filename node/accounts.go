@@ -23,7 +23,7 @@ import (
 func (n *base) startAccounts(sockets *session.Registry) {
 	findable, _ := usersearch.ParseReach(cmp.Or(n.cfg.Auth.Findable, usersearch.Shared.String())) // already validated
 	n.accounts = account.New(account.Deps{
-		Clock: n.clock, BearerIssuers: n.cfg.Auth.bearerPrefixes(), WithdrawDefaults: n.onboarding().Withdraw,
+		Clock: n.clock, BearerIssuers: n.cfg.Auth.bearerPrefixes(), WithdrawDefaults: n.onboarding().Withdraw, SSOName: n.cfg.Auth.ssoName,
 		Store: n.router, Secret: n.secrets.Signer, Cluster: n.cluster, Registration: n.cfg.Auth.registration(), Inviters: n.cfg.Auth.Inviters,
 		NoPasswords: !n.cfg.Auth.Passwords, FirstSignIn: n.onboarding().SignedIn, Issuers: n.cfg.Auth.issuerPrefixes(),
 		Findable: findable, First: n.claimAdmin, SignedOut: n.present.SignedOut, Now: time.Now, Log: n.log, RoundTrip: n.router.RoundTrip(),

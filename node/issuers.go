@@ -78,15 +78,21 @@ func (a Auth) registration() string {
 	return a.Registration
 }
 
-// usesSSO reports whether a user ID has the prefix of an issuer with single sign-on. If several prefixes match, the longest decides.
-func (a Auth) usesSSO(u chat.UserID) (enabled bool) {
+// usesSSO reports whether a user ID has the prefix of an issuer with single sign-on.
+func (a Auth) usesSSO(u chat.UserID) bool { return a.ssoName(u) != "" }
+
+// ssoName returns the name on the sign-in button of a user ID's issuer, or "" if it has none. If several prefixes match, the longest decides.
+func (a Auth) ssoName(u chat.UserID) (name string) {
 	longest := -1
 	for _, i := range a.Issuers {
 		if len(i.Prefix) > longest && strings.HasPrefix(string(u), i.Prefix) {
-			longest, enabled = len(i.Prefix), i.Enabled()
+			longest, name = len(i.Prefix), ""
+			if i.Enabled() {
+				name = i.Name
+			}
 		}
 	}
-	return enabled
+	return name
 }
 
 // issuerPrefixes returns the prefix of the user IDs of each issuer.

@@ -32,6 +32,8 @@ type Deps struct {
 	FirstSignIn func(ctx context.Context, u chat.UserID)
 	// WithdrawDefaults removes a user from the channels that they are in only by default. It may be nil.
 	WithdrawDefaults func(context.Context, *user.Account) error
+	// SSOName returns the name on the sign-in button of an identity's provider, or "" if it has none. It may be nil.
+	SSOName func(identity chat.UserID) string
 
 	Store        Store
 	Secret       func() *auth.HS256 // returns the current auth secret, which can be rotated

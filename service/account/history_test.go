@@ -165,6 +165,11 @@ func TestFail2banFilter(t *testing.T) {
 		h.Record(fromAddress(t.Context(), "2001:db8::1"), chat.UserID(forged), wrongPassword)
 		h.Record(fromAddress(t.Context(), "192.0.2.3"), chat.UserID(forged), account.Event{Name: account.SignedIn})
 		log.Info("audit", "target", forged)
+		m := &mailing{house: h}
+		h.register("lin")
+		m.link("lin")
+		_, err := h.Login(fromAddress(t.Context(), "192.0.2.4"), "lin", password, account.Device{})
+		m.want(chat.Unauthenticated, err)
 	}
 	var banned []string
 	for line := range strings.Lines(out.String()) {

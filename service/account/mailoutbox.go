@@ -45,7 +45,7 @@ func (s *Mail) enqueue(ctx context.Context, u chat.UserID, p pendingMail) error 
 	}
 	plain, _ := json.Marshal(p) // cannot fail for this type
 	e := user.QueuedEmail{ID: randomNumber(), Data: s.deps.Secret().Encrypt(outboxPurpose, plain)}
-	if p.Reset { // anyone can request one, so they must not fill the outbox
+	if p.Reset || p.Message.Priority == email.Reset { // anyone can request one, so they must not fill the outbox
 		e.Topic = s.deps.Secret().Derive(outboxPurpose, []byte(p.Message.To))
 	}
 	_, err := s.do(ctx, opEmail, string(u), user.QueueEmail{User: u, Email: e})
@@ -64,7 +64,9 @@ func (s *Mail) sendLater(u chat.UserID, msg email.Message) {
 
 func (s *Mail) sendPending(ctx context.Context, p pendingMail) error {
 	msg := p.Message
-	msg.Priority = email.Account
+	if msg.Priority != email.Reset {
+		msg.Priority = email.Account
+	}
 	if p.Reset {
 		var err error
 		if msg, err = s.passwordLink(ctx, msg.To, msg.Locale); err != nil {

@@ -3,7 +3,6 @@ package account
 import (
 	"cmp"
 	"context"
-	"errors"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/user"
@@ -13,8 +12,8 @@ import (
 
 var errNoPasswordLink = chat.E(opEmail, chat.NotFound, "no account that may have a password has verified this address", nil)
 
-// RequestReset mails a password link if an account has verified the address. The account is looked up in the background, so neither the
-// result nor the duration of the call depends on it.
+// RequestReset mails a password link if an account has verified the address, or tells a user of single sign-on how to sign in. The account
+// is looked up in the background, so neither the result nor the duration of the call depends on it.
 func (s *Mail) RequestReset(ctx context.Context, r MailRequest) error {
 	address, err := s.checkRecipient(r.To)
 	if err != nil {
@@ -31,36 +30,60 @@ func (s *Mail) RequestReset(ctx context.Context, r MailRequest) error {
 	} else if err != nil {
 		return err
 	}
-	reset := pendingMail{Reset: true, Message: email.Message{To: address, Locale: locales.NewPrinter(r.Locale).Language()}}
-	s.later(func(ctx context.Context) error {
-		m, err := s.resettable(ctx, address)
-		if errors.Is(err, errNoPasswordLink) { // so only the limited requests for real addresses reach a Raft log (ADR 0060)
-			return nil
-		} else if err != nil {
-			return err
-		}
-		return s.enqueue(ctx, m.Account.User, reset)
-	})
+	locale := locales.NewPrinter(r.Locale).Language()
+	s.later(func(ctx context.Context) error { return s.answerReset(ctx, address, locale) })
 	return nil
 }
 
-// resettable returns the account whose password a link to an address may set.
-func (s *Mail) resettable(ctx context.Context, address string) (user.Mailbox, error) {
+// answerReset queues the email for a reset request, if there is one. So only the limited requests for real addresses reach a Raft log
+// (ADR 0060).
+func (s *Mail) answerReset(ctx context.Context, address, locale string) error {
+	m, err := s.mailboxOf(ctx, address)
+	switch {
+	case err != nil:
+		return err
+	case s.resets(&m, address):
+		return s.enqueue(ctx, m.Account.User, pendingMail{Reset: true, Message: email.Message{To: address, Locale: locale}})
+	case m.Verified(address) && m.To() != "" && s.ssoName(&m) != "":
+		// The outbox gets the finished text, because a leader of an older release would drop a Reset that it cannot make a link for.
+		return s.enqueue(ctx, m.Account.User, pendingMail{Message: s.ssoReminder(&m, address, locale)})
+	}
+	return nil
+}
+
+// mailboxOf returns the mailbox of the account that has an address, or an empty one.
+func (s *Mail) mailboxOf(ctx context.Context, address string) (user.Mailbox, error) {
 	u, err := ask(ctx, s.backend, user.HandleQuery{Handle: address})
 	if err != nil || u == "" {
-		return user.Mailbox{}, cmp.Or[error](err, errNoPasswordLink)
+		return user.Mailbox{}, err
 	}
-	m, err := s.mailbox(ctx, u)
-	if err == nil && !s.resets(&m, address) {
-		err = errNoPasswordLink
+	return s.mailbox(ctx, u)
+}
+
+// ssoName returns the name on the button with which an account signs in, or "" if it does not use single sign-on.
+func (s *Mail) ssoName(m *user.Mailbox) string {
+	if !m.Identity.Known || s.deps.SSOName == nil {
+		return ""
 	}
-	return m, err
+	return s.deps.SSOName(m.Account.ProviderID())
+}
+
+// ssoReminder returns the email that takes the place of a password link. It contains no credential.
+func (s *Mail) ssoReminder(m *user.Mailbox, address, locale string) email.Message {
+	p := locales.NewPrinter(cmp.Or(m.Language, locale))
+	values := locales.Values{"user": string(m.Account.User), "site": s.deps.Mailer.Site(), "name": s.ssoName(m)}
+	return email.Message{
+		To: address, Locale: p.Language(), Subject: p.Text("mail.ssoSubject", values),
+		Paragraphs: []string{p.Text("mail.ssoNoReset", values), p.Text("mail.ssoHowTo", values)},
+		Button:     email.Link{Label: p.Text("mail.noticeOpen", values), URL: s.deps.Mailer.Link("/")},
+		Footer:     []string{p.Text("mail.ssoFooter", nil)}, Priority: email.Reset,
+	}
 }
 
 func (s *Mail) passwordLink(ctx context.Context, address, locale string) (email.Message, error) {
-	m, err := s.resettable(ctx, address)
-	if err != nil {
-		return email.Message{}, err
+	m, err := s.mailboxOf(ctx, address)
+	if err != nil || !s.resets(&m, address) {
+		return email.Message{}, cmp.Or[error](err, errNoPasswordLink)
 	}
 	u := m.Account.User
 	token := s.signToken(kindReset, mailToken{user: u, address: address, stamp: m.Find(address).Stamp(m.Account.Password)}, resetLife)

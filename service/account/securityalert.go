@@ -2,6 +2,7 @@ package account
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/chatnode/chatnode/chat"
@@ -61,19 +62,50 @@ func (s *Mail) sendSecurityAlert(ctx context.Context, m *user.Mailbox, alert Ale
 		return
 	}
 	p := locales.NewPrinter(m.Language)
-	values := locales.Values{"user": string(m.Account.User), "site": s.deps.Mailer.Site(), "address": from.Address}
+	values := locales.Values{"user": string(m.Account.User), "site": s.deps.Mailer.Site(), "address": from.Address, "name": s.ssoName(m)}
 	subject := p.Text("mail.securitySubject", values)
 	if strings.Contains(string(alert), "factor") {
 		subject = p.Text("mail.factorSubject", values)
 	}
 	paragraphs := []string{p.Text(string(alert), values)}
+	hasButton := s.ssoName(m) != ""
+	switch {
+	case alert == ssoLinked && hasButton:
+		paragraphs = append(paragraphs, p.Text("mail.ssoHowTo", values))
+	case alert == factorsReset && hasButton && m.Account.Password == "": // such an account cannot set up a factor again
+		paragraphs = []string{p.Text("mail.factorsResetSSO", values)}
+	}
 	if from.Address != "" && from.Admin == "" {
 		paragraphs = append(paragraphs, p.Text("mail.securityAddress", values))
 	}
-	paragraphs = append(paragraphs, p.Text("mail.factorAdvice", nil))
-	for _, a := range m.Addresses {
-		if a.VerifiedMS != 0 && chat.CodeOf(s.take(ctx, mailCount{mailsPerAddress, string(alert) + a.Address})) != chat.RateLimited {
-			s.sendAlert(m, a.Address, subject, paragraphs...)
+	paragraphs = append(paragraphs, p.Text(adviceFor(&m.Account, alert), nil))
+	for _, to := range verifiedAddresses(m) {
+		if chat.CodeOf(s.take(ctx, mailCount{mailsPerAddress, string(alert) + to})) != chat.RateLimited {
+			s.sendAlert(m, to, subject, paragraphs...)
 		}
 	}
+}
+
+// adviceFor returns the catalog key of what to do about an unexpected alert.
+func adviceFor(a *user.Account, alert Alert) string {
+	switch {
+	case alert == ssoLinked:
+		return "mail.ssoLinkedAdvice"
+	case a.Password == "":
+		return "mail.passwordlessAdvice"
+	}
+	return "mail.factorAdvice"
+}
+
+// verifiedAddresses includes the address for which an identity provider vouches, which may have no row.
+func verifiedAddresses(m *user.Mailbox) (all []string) {
+	for _, a := range m.Addresses {
+		if a.VerifiedMS != 0 {
+			all = append(all, a.Address)
+		}
+	}
+	if provided := m.Identity.Address; m.Verified(provided) && !slices.Contains(all, provided) {
+		all = append(all, provided)
+	}
+	return all
 }

@@ -3,6 +3,7 @@ package account
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -164,6 +165,7 @@ func (s *SignIn) attempt(ctx context.Context, u chat.UserID, password, address s
 	switch {
 	case err == nil:
 		outcome = auth.Right
+	case errors.Is(err, errPasswordSuspended): // not a guess, but no sign-in either, so the counts stay as they were
 	case chat.CodeOf(err) == chat.Unauthenticated:
 		outcome = auth.Wrong
 	}
@@ -179,15 +181,26 @@ func (s *SignIn) candidate(ctx context.Context, u chat.UserID, level wire.Level)
 	return ask(ctx, s.backend, user.AccountQuery{User: u, Level: level})
 }
 
+// errPasswordSuspended is only for those who know the password that a link to single sign-on has suspended. It reveals the account.
+var errPasswordSuspended = chat.E("sign in", chat.Unauthenticated,
+	"this account now signs in with single sign-on instead of its password; use the provider's button, or chatnode login --sso", nil).
+	WithReason(chat.ReasonPasswordSignInDisabled)
+
 // matching returns the account of u if password is correct, and records the failure otherwise.
 func (s *SignIn) matching(ctx context.Context, u chat.UserID, password string, level wire.Level) (*user.Account, error) {
 	known, err := s.candidate(ctx, u, level)
 	if err != nil {
 		return nil, err
 	}
-	ok, err := s.passwords.Matches(ctx, password, known.Password)
+	// Every attempt costs exactly one hash, so that its duration reveals nothing. A password that an operator has set since the link
+	// therefore replaces the suspended one.
+	ok, err := s.passwords.Matches(ctx, password, cmp.Or(known.Password, known.Linked.Password))
 	if err != nil {
 		return nil, err
+	}
+	if ok && known.Password == "" {
+		s.Record(ctx, u, Event{Name: SignInFailed, Method: ByPassword, Reason: string(chat.ReasonPasswordSignInDisabled)})
+		return nil, errPasswordSuspended
 	}
 	if !ok {
 		if !known.Exists || known.Flags&user.Deleted != 0 {
@@ -327,8 +340,11 @@ func (s *SignIn) ReplaceLeakedPassword(ctx context.Context, who auth.Principal, 
 }
 
 func (s *SignIn) changePassword(ctx context.Context, who auth.Principal, was, password, address string, leaked bool) error {
+	if s.deps.NoPasswords {
+		return errNoPasswords
+	}
 	if may, err := s.MayHavePassword(ctx, who.User); !may {
-		return cmp.Or[error](err, errNoPasswords)
+		return cmp.Or(err, usesSSO("change your password at your identity provider"))
 	}
 	known, err := s.account(ctx, who.User)
 	a := &known.Account
@@ -363,8 +379,17 @@ func (s *SignIn) reportPasswordChange(ctx context.Context, u chat.UserID, method
 	return err
 }
 
+// usesSSO returns the error for a signed-in user of an identity provider who asks for something that needs a password.
+func usesSSO(advice string) error {
+	return chat.E("password", chat.Forbidden, "this account signs in with single sign-on and has no password here; "+advice, nil).
+		WithReason(chat.ReasonPasswordSignInDisabled)
+}
+
 // confirm checks the password of a user who is already signed in, in case someone else is using the device.
 func (s *SignIn) confirm(ctx context.Context, who auth.Principal, password, address string) (*user.Account, error) {
+	if may, err := s.MayHavePassword(ctx, who.User); !may && !s.deps.NoPasswords { // no answer could be right, so none counts as a guess
+		return nil, cmp.Or(err, usesSSO("ask an administrator to do this for you"))
+	}
 	a, err := s.attempt(ctx, who.User, password, address, wire.Linearizable)
 	if chat.CodeOf(err) == chat.Unauthenticated {
 		err = chat.E("password", chat.Forbidden, "the current password is wrong", nil).WithReason(chat.ReasonWrongPassword)

@@ -66,7 +66,7 @@ func continueLevel8(t *testing.T, c *clustertest.Cluster, n *clustertest.Node, s
 		{request{"kai", "POST", cafePath + "/incoming/" + stopped.ID + "/takeover", ""}, http.StatusOK, "{}"},
 		{request{"", "POST", stopped.Path, `{"text":"The cake is ready"}`}, http.StatusOK, "ok"},
 
-		{request{"", "POST", "/v1/login", linLogin}, http.StatusUnauthorized, "wrong_credentials"},
+		{request{"", "POST", "/v1/login", linLogin}, http.StatusUnauthorized, "password_sign_in_disabled"},
 		{request{operator, "POST", unlinkPath, `{"users":[{"user":"lin"}]}`}, http.StatusOK, `"identity":"staff:7a1"`},
 		{request{"", "POST", "/v1/login", linLogin}, http.StatusOK, `"token"`}, // the link has kept her password
 		{request{operator, "POST", unlinkPath, `{"prefix":"staff:","users":[{"user":"oli"}]}`}, http.StatusOK, `"email":"oli@example.org"`},

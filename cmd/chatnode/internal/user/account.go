@@ -2,6 +2,7 @@ package user
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -31,6 +32,9 @@ be verified again. The command lists your incoming webhooks that keep working.`,
 	revoke := cmd.Flags().Bool("revoke-webhooks", false, "also stop your incoming webhooks, in case someone else has used your account")
 	codeFlag(cmd)
 	return a.WithClient(cmd, func(ctx context.Context, c *adminclient.Client, _ []string) error {
+		if hasNoPassword(ctx, c) {
+			return errors.New("you sign in with single sign-on and have no password here; change your password at your identity provider")
+		}
 		was, err := a.password(cmd, "current password: ")
 		if err != nil {
 			return err
@@ -50,6 +54,12 @@ be verified again. The command lists your incoming webhooks that keep working.`,
 		a.listKeptWebhooks(ctx, c)
 		return nil
 	})
+}
+
+// hasNoPassword spares a user of single sign-on a prompt that they cannot answer. If it fails, the request that follows reports why.
+func hasNoPassword(ctx context.Context, c *adminclient.Client) bool {
+	password := struct{ Allowed bool }{Allowed: true} // older nodes do not say
+	return c.Get(ctx, "/v1/password", &password) == nil && !password.Allowed
 }
 
 // listKeptWebhooks prints the incoming webhooks that still work after a password change.
@@ -78,6 +88,9 @@ no one else can register your username.`,
 		Args:    cobra.NoArgs,
 	}
 	return a.WithClient(cmd, func(ctx context.Context, c *adminclient.Client, _ []string) error {
+		if hasNoPassword(ctx, c) {
+			return errors.New("you sign in with single sign-on and have no password to confirm this with; ask an administrator to delete your account")
+		}
 		password, err := a.password(cmd, "password: ")
 		if err != nil {
 			return err

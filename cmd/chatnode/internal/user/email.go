@@ -141,7 +141,8 @@ func (a *app) forgotPasswordCommand() *cobra.Command {
 		if err := (&adminclient.Client{Base: base}).Post(cmd.Context(), "/v1/email/reset", map[string]string{"to": args[0]}, &struct{}{}); err != nil {
 			return err
 		}
-		return a.Printf("if an account has verified this address, it will receive a link: open it, or pass it to chatnode login\n")
+		return a.Printf("if an account has verified this address, it will receive a link: open it, or pass it to chatnode login\n" +
+			"an account that uses single sign-on has no password to reset: run chatnode login --sso\n")
 	}
 	cmd.Flags().String("addr", "", addrUsage)
 	return cmd

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
+	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/adminclient"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
@@ -128,7 +129,11 @@ func (a *app) signIn(cmd *cobra.Command, path, user string, body map[string]stri
 	if before := all[base]; strings.EqualFold(string(before.User), user) { // reuse the device ID, so that the new session replaces the old one
 		body["device"] = string(before.Device)
 	}
-	return a.begin(cmd, base, path, body)
+	err = a.begin(cmd, base, path, body)
+	if hasReason(err, chat.ReasonWrongCredentials) && offersSSO(cmd.Context(), base) { // for everyone, because the server does not say who uses it
+		return fmt.Errorf("%w; if you use single sign-on, run chatnode login --sso", err)
+	}
+	return err
 }
 
 // begin signs in to the server and saves the new session.

@@ -58,6 +58,12 @@ func (a *app) hasBrowser() bool {
 	return a.Env("BROWSER")+a.Env("DISPLAY")+a.Env("WAYLAND_DISPLAY") != "" || runtime.GOOS == "darwin" && a.Env("SSH_CONNECTION") == ""
 }
 
+// offersSSO reports whether a server is known to have a provider for single sign-on.
+func offersSSO(ctx context.Context, base string) bool {
+	var ways sso.Methods
+	return (&adminclient.Client{Base: base}).Get(ctx, "/v1/sign-in", &ways) == nil && len(ways.Providers) > 0
+}
+
 func chooseProvider(ctx context.Context, c *adminclient.Client, id string) (sso.Button, error) {
 	var ways sso.Methods
 	if err := c.Get(ctx, "/v1/sign-in", &ways); err != nil && chat.CodeOf(err) != chat.NotFound { // older nodes have no such route

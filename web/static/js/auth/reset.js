@@ -10,11 +10,12 @@ import { Field } from "../ui/field.js";
 import { emailAddress, newPassword, useForm } from "../ui/form.js";
 import { useEmailLink } from "./email-link.js";
 import { AuthLayout, Heading } from "./layout.js";
+import { hasProviders, Providers } from "./sso.js";
 
 /** @typedef {import("../../sdk/index.js").Nodes} Nodes */
 
-/** @param {{nodes: Nodes, address?: string, note?: string, onBack: () => void}} props */
-export function ForgotPassword({ nodes, address = "", note, onBack }) {
+/** @param {{nodes: Nodes, address?: string, note?: string, link?: {kind: string, value: string}, onBack: () => void}} props */
+export function ForgotPassword({ nodes, address = "", note, link, onBack }) {
   const [{ email }, bind] = useForm({ email: address });
   const [state, setState] = useState(/** @type {{busy?: boolean, sent?: boolean, error?: string}} */ ({}));
   const submit = (/** @type {Event} */ event) => {
@@ -22,10 +23,12 @@ export function ForgotPassword({ nodes, address = "", note, onBack }) {
     setState({ busy: true });
     requestPasswordReset(nodes, { to: email.trim(), locale }).then(() => setState({ sent: true }), (error) => setState({ error: errorText(error) }));
   };
+  const sent = hasProviders ? t("address.resetSentOrSSO", { address: email }) : t("address.resetSent", { address: email });
   return html`<${AuthLayout} onSubmit=${submit}><${Heading} title=${t("address.resetTitle")} />
     ${state.sent
-      ? html`<p class="note ok" role="status">${t("address.resetSent", { address: email })}</p><p class="soft">${t("address.resetHelp")}</p>`
+      ? html`<p class="note ok" role="status">${sent}</p><p class="soft">${hasProviders ? t("address.resetHelpOrSSO") : t("address.resetHelp")}</p>`
       : html`${note && html`<p class="note bad" role="alert">${note}</p>`}
+        ${hasProviders && html`<p class="soft">${t("address.resetNotForSSO")}</p><${Providers} link=${link} />`}
         <${Field} ...${bind("email")} ...${emailAddress} required autofocus error=${state.error} />
         <button class="btn main wide" disabled=${state.busy}>${t("address.sendLink")}</button>`}
     <button type="button" class="btn wide" onClick=${onBack}>${t("common.back")}</button><//>`;

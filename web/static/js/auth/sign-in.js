@@ -15,7 +15,7 @@ import { Icon } from "../ui/icons.js";
 import { useEmail, useEmailLink } from "./email-link.js";
 import { AuthLayout, fact, Heading } from "./layout.js";
 import { ForgotPassword, Reset } from "./reset.js";
-import { Providers, SignInError, signInMethods } from "./sso.js";
+import { hasProviders, isSuspendedPassword, Providers, SignInError, signInMethods } from "./sso.js";
 
 /** The field that each error reason refers to. The messages for other reasons appear below the form. */
 const fieldByReason = {
@@ -51,11 +51,16 @@ function checkNew({ user, password }) {
   return undefined;
 }
 
-/** Returns the text for an error, and the field to show it at. @param {any} error @returns {{text: string, field?: string}} */
+/**
+ * Returns the text for an error, and the field to show it at. The providers' buttons explain a suspended password.
+ * @param {any} error @returns {{text?: string, field?: string, suspended?: boolean}}
+ */
 function describeFailure(error) {
   if (error.code === "rate_limited") return { text: t("auth.tooManyAttempts") };
+  if (isSuspendedPassword(error)) return { suspended: true };
   const known = error.reason || !reasonByCode[error.code] ? error : { code: error.code, reason: reasonByCode[error.code] };
-  return { text: errorText(known), field: fieldByReason[known.reason] };
+  const mayUseSSO = hasProviders && known.reason === "wrong_credentials"; // the server does not say who does
+  return { text: mayUseSSO ? t("auth.wrongCredentialsOrSSO") : errorText(known), field: fieldByReason[known.reason] };
 }
 
 /** onSession gets the session, and the link if that still has to be dealt with. */
@@ -150,7 +155,7 @@ function Account({ nodes, storage, onSession, reason, link, offer }) {
     setError(null);
     setFresh(!fresh);
   };
-  if (forgot) return html`<${ForgotPassword} nodes=${nodes} address=${user.includes("@") ? user : ""} onBack=${() => setForgot(false)} />`;
+  if (forgot) return html`<${ForgotPassword} nodes=${nodes} address=${user.includes("@") ? user : ""} link=${link} onBack=${() => setForgot(false)} />`;
   const forget = (event) => {
     event.preventDefault();
     setForgot(true);
@@ -161,24 +166,25 @@ function Account({ nodes, storage, onSession, reason, link, offer }) {
   const why = created ? t("twoFactor.accountCreated") : (reason ?? (offer && !shown ? toJoin : null));
   const swapLink = (text) => html`<a href="#" onClick=${swap}>${text}</a>`;
   const newcomers = registration === "closed" ? t("auth.askForAccount") : rich("auth.noAccount", { link: swapLink });
+  const askForReset = hasProviders ? t("auth.forgotPasswordOrSSO") : t("auth.forgotPassword");
   const action = fresh ? t("auth.createAccount") : t("common.signIn");
   const actionAndJoin = fresh ? t("auth.createAccountAndJoin") : t("auth.signInAndJoin");
   const top = html`${shown ? html`<${Offer} offer=${offer} />` : html`<${Heading} title=${action} />`}
     ${why && !fresh && html`<p class="note" role="status">${why}</p>`}
     ${link?.kind === "refused" && html`<${SignInError} value=${link.value} />`}
-    <${Providers} link=${link} />`;
+    <${Providers} link=${link} required=${error?.suspended} />`;
   if (!signInMethods.passwords) return html`<${AuthLayout} inviting=${shown}>${top}<p class="soft">${t("auth.ssoOnly")}</p><//>`;
   return html`<${AuthLayout} inviting=${shown} onSubmit=${submit}>${top}
     ${fresh && html`<${Field} ...${field("name")} label=${t("auth.yourName")} autocomplete="name" dir="auto" maxlength="60" autofocus />`}
     ${fresh && mails && html`<${Field} ...${field("email")} ...${emailAddress} label=${t("address.optional")} hint=${t("address.signUpHint")} />`}
     <${Field} ...${field("user")} value=${user} label=${t("common.username")} dir="ltr" autocomplete="username" autocapitalize="none"
-      spellcheck="false" required autofocus=${!fresh && signInMethods.providers.length === 0} hint=${fresh && t("auth.usernameHint")} />
+      spellcheck="false" required autofocus=${!fresh && !hasProviders} hint=${fresh && t("auth.usernameHint")} />
     <${Field} ...${field("password")} label=${t("common.password")} ...${fresh ? newPassword : oldPassword} />
-    ${!fresh && html`<p class="soft">${mails ? html`<a href="#" onClick=${forget}>${t("address.forgot")}</a>` : t("auth.forgotPassword")}</p>`}
+    ${!fresh && html`<p class="soft">${mails ? html`<a href="#" onClick=${forget}>${t("address.forgot")}</a>` : askForReset}</p>`}
     ${fresh && registration === "invite" && !invited && !offer?.registers && html`<${Field} ...${bind("invitation")} label=${t("auth.inviteCode")}
       dir="ltr" autocomplete="off" spellcheck="false" required hint=${t("auth.inviteCodeHint")} />`}
     ${error?.text && !error.field && html`<p class="note bad" role="alert"><${Icon} name="alert" />${error.text}</p>`}
-    <button class="btn main wide" disabled=${busy}>${offer ? actionAndJoin : action}</button>
+    <button class="btn wide ${error?.suspended ? "" : "main"}" disabled=${busy}>${offer ? actionAndJoin : action}</button>
     <p class="soft">${fresh ? rich("auth.haveAccount", { link: swapLink }) : newcomers}</p>
   <//>`;
 }

@@ -1,12 +1,17 @@
 // "Continue with …": signing in by an account at the company's identity provider. The node does the rest, and sends the
 // browser back with a ticket or with the reason why not.
-import { html, useEffect } from "../ui/view.js";
+import { html, useEffect, useRef } from "../ui/view.js";
 import { t } from "../i18n/translate.js";
 import "../ui/extra-icons.js";
 import { Icon } from "../ui/icons.js";
 
 /** @type {{passwords: boolean, email?: boolean, providers: {id: string, name: string}[]}} */
 export const signInMethods = JSON.parse(document.querySelector('meta[name="sign-in"]')?.getAttribute("content") || '{"passwords":true,"providers":[]}');
+
+export const hasProviders = signInMethods.providers.length > 0;
+
+/** Reports whether a sign-in had the right password, which a link to single sign-on has suspended. @param {any} error */
+export const isSuspendedPassword = (error) => error.code === "unauthenticated" && error.reason === "password_sign_in_disabled";
 
 /** @type {Record<string, (name: string) => string>} */
 const refusals = {
@@ -43,14 +48,21 @@ function keep(link) {
   }
 }
 
-/** @param {{link?: {kind: string, value: string} | null}} props */
-export function Providers({ link }) {
+/**
+ * @param {object} props
+ * @param {{kind: string, value: string} | null} [props.link]
+ * @param {boolean} [props.required] the user has just tried a suspended password, and is led to the buttons instead
+ */
+export function Providers({ link, required }) {
+  const list = useRef(null);
+  useEffect(() => void (required && list.current?.querySelector("a").focus()), [required]);
   useEffect(() => showToServer(link), [link]); // the button can also be opened in a new tab
+  const { providers, passwords } = signInMethods;
   const next = location.pathname === "/" ? "" : `?next=${encodeURIComponent(location.pathname)}`;
   const button = ({ id, name }) =>
-    html`<a class="btn wide ${signInMethods.passwords ? "" : "main"}" href="/v1/sign-in/${id}${next}" onClick=${() => keep(link)}><${Icon} name="key" s />
+    html`<a class="btn wide ${passwords && !required ? "" : "main"}" href="/v1/sign-in/${id}${next}" onClick=${() => keep(link)}><${Icon} name="key" s />
       <span>${t("auth.continueWith", { name })}</span></a>`;
-  const { providers, passwords } = signInMethods;
-  if (providers.length === 0) return null;
-  return html`<div class="providers">${providers.map(button)}${passwords && html`<p class="or">${t("auth.or")}</p>`}</div>`;
+  if (!hasProviders) return required && html`<p class="note bad" role="alert">${t("auth.ssoGone")}</p>`;
+  return html`<div class="providers" ref=${list}>${required && html`<p class="note" role="alert">${t("auth.useSSO")}</p>`}
+    ${providers.map(button)}${passwords && html`<p class="or">${t("auth.or")}</p>`}</div>`;
 }

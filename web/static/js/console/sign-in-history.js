@@ -34,6 +34,7 @@ const labels = {
   recovery_code: t("twoFactor.recoveryCode"),
 
   wrong_credentials: t("consoleHistory.wrongPassword"),
+  password_sign_in_disabled: t("consoleHistory.suspendedPassword"),
   wrong_code: t("consoleHistory.factorFailed"),
   code_used: t("consoleHistory.factorFailed"),
   too_many_codes: t("consoleHistory.factorFailed"),
