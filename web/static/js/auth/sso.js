@@ -63,6 +63,6 @@ export function Providers({ link, required }) {
     html`<a class="btn wide ${passwords && !required ? "" : "main"}" href="/v1/sign-in/${id}${next}" onClick=${() => keep(link)}><${Icon} name="key" s />
       <span>${t("auth.continueWith", { name })}</span></a>`;
   if (!hasProviders) return required && html`<p class="note bad" role="alert">${t("auth.ssoGone")}</p>`;
-  return html`<div class="providers" ref=${list}>${required && html`<p class="note" role="alert">${t("auth.useSSO")}</p>`}
+  return html`<div class="providers" ref=${list}>${required && html`<p class="note warn" role="alert">${t("auth.useSSO")}</p>`}
     ${providers.map(button)}${passwords && html`<p class="or">${t("auth.or")}</p>`}</div>`;
 }
