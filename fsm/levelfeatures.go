@@ -204,7 +204,12 @@ var levelFeatures = map[Level][]FeatureArea{
 		}},
 	},
 	Level9: {
-		{"", []string{"no new features yet"}},
+		{"Accounts", []string{
+			"a password stays valid until its [linked identity](sso-linking.md) has signed in",
+			"the reason why an approved account has not been linked",
+			"moving accounts to another identity provider",
+			"a password from `chatnode user reset` ends when the identity provider rejects its user",
+		}},
 	},
 }
 

@@ -96,6 +96,8 @@ var (
 	TagSupersedeLink    = declare(355, Level4, keyed, versioned)
 	TagLinkIdentity     = declare(600, Level8, keyed, overwrites(ByRouter, "identity link"))
 	TagUnlinkIdentity   = declare(601, Level8, keyed, overwrites(ByRouter, "identity link"))
+	TagSetApproval      = declare(700, Level9, keyed, overwrites(ByRouter, "identity link"))
+	TagSetExempt        = declare(701, Level9, keyed, overwrites(ByRouter, "exemption"))
 	TagSetRecord        = declare(360, Level3, keyed, overwritesSubjects(ByRouter))
 	TagEndOrder         = declare(361, Level3, keyed, versioned)
 	TagSetActive        = declare(362, Level3, keyed, overwrites(ByCommand, "account"))

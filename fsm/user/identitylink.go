@@ -4,24 +4,25 @@ import (
 	"cmp"
 	"errors"
 	"math"
+	"slices"
 	"strings"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 )
 
-// ApprovalLifeMS is how long an account waits for its identity. The limit exists because an email address can pass to another person.
-const ApprovalLifeMS = 90 * 24 * 3600_000
-
-// IdentityLink puts an account that was made for a password under the control of an identity provider (ADR 0136). An identity is the user ID
+// IdentityLink puts an existing account under the control of an identity provider (ADR 0136). An identity is the user ID
 // that the person would otherwise get: the provider's prefix and the value of a claim.
 //
 // This row decides. The handles that lead to it are only indexes, and may be left over from an earlier link.
 type IdentityLink struct {
 	Identity chat.UserID // a deleted account keeps only the prefix
-	Awaits   string      // until the identity is known: the provider's prefix and the email address that an administrator has approved
-	Replace  bool        // with Awaits: link it even if it has used an account of its own
+	Former   chat.UserID // likewise; the identity at the provider from which the account has moved; feature level 9
 	SinceMS  int64
+
+	// Feature level 8 stores an [Approval] here; see [Account.Approved].
+	Awaits  string
+	Replace bool
 
 	// The account as it was when it was linked.
 	Epoch    uint64
@@ -38,17 +39,30 @@ func (l *IdentityLink) Walk(f *fsm.Codec) {
 	fsm.Uint(f, 5, &l.Epoch, math.MaxUint64)
 	fsm.Text(f, 6, &l.Password)
 	fsm.Bool(f, 7, &l.Admin)
+	fsm.Text(f, 8, &l.Former)
 }
 
-// Handle returns the handle by which the account is found, or "" if it is neither linked nor waiting. It is a hash, because it outlasts the account.
-func (l IdentityLink) Handle() string {
-	switch {
-	case l.Identity != "":
-		return "identity-" + OriginHash(string(l.Identity))
-	case l.Awaits != "":
-		return "awaited-" + OriginHash(l.Awaits)
+// IdentityHandle returns the handle that leads from an identity to its account. It is a hash, because it outlasts the account.
+func IdentityHandle(identity chat.UserID) string { return "identity-" + OriginHash(string(identity)) }
+
+// AwaitedHandle is like [IdentityHandle] for an [Approval.Address].
+func AwaitedHandle(address string) string { return "awaited-" + OriginHash(address) }
+
+// Identities returns the user's other names: the linked identity, the former one and the approved one.
+func (a *Account) Identities() []chat.UserID {
+	all := []chat.UserID{a.Linked.Identity, a.Linked.Former, a.Approval.Identity}
+	return slices.DeleteFunc(all, func(id chat.UserID) bool { return id == "" || id == a.User })
+}
+
+// LinkHandles returns the handles that lead to the account's link and approval.
+func (a *Account) LinkHandles() (all []string) {
+	for _, identity := range a.Identities() {
+		all = append(all, IdentityHandle(identity))
 	}
-	return ""
+	if address := a.Approved().Awaits(); address != "" {
+		all = append(all, AwaitedHandle(address))
+	}
+	return all
 }
 
 // ProviderID returns the user ID by which an identity provider knows the account.
@@ -70,12 +84,14 @@ func (a *Account) AcceptsToken(id SessionID) bool {
 // AsksFactorAfterSSO reports whether single sign-on is followed by the account's own second factor, so that linking does not bypass it.
 func (a *Account) AsksFactorAfterSSO() bool { return a.TwoFactor && a.Linked.Identity != "" }
 
-// LinkIdentity links an account to an identity, which suspends its password and revokes its sessions. Without an identity, it only records
-// the approval in Awaits. The caller claims the [IdentityLink.Handle] first.
+// LinkIdentity links an account to an identity, which suspends its password and revokes its sessions. The caller claims the
+// [IdentityHandle] first. An account that signs in with another identity needs an [Approval] that says so.
+//
+// Without an identity, the command only records an approval of Awaits. From feature level 9, [SetApproval] does that.
 type LinkIdentity struct {
 	SessionID // names a session only if the user asks for the link; it must then be [Account.Recent]
 	Identity  chat.UserID
-	Awaits    string // with an identity: the approval on which the link depends, if any
+	Awaits    string // with an identity: the Address or the Identity of the approval on which the link depends, if any
 	Replace   bool
 }
 
@@ -97,43 +113,97 @@ func (c LinkIdentity) AppendBody(b []byte) []byte { return fsm.Write(b, c) }
 
 func (c LinkIdentity) user() chat.UserID { return c.User }
 
+// linkable reports whether the account can be linked, given the identity with which it signs in, if any.
+func (in *change) linkable(from chat.UserID) bool {
+	return in.takesPassword() || from != "" && in.Flags&Bot == 0
+}
+
+func cannotBeLinked() fsm.Result {
+	return fsm.Refuse(chat.Invalid, "this account cannot be linked to this identity")
+}
+
+func alreadyLinked() fsm.Result {
+	return fsm.Refuse(chat.Conflict, "the account is already linked to another identity: unlink it first")
+}
+
+func approvalGone() fsm.Result {
+	return fsm.Refuse(chat.Conflict, "the approval of this link has expired or was withdrawn: run chatnode user link-sso again")
+}
+
 func (in *change) linkIdentity(c LinkIdentity) (fsm.Result, error) {
 	s, _, err := in.session(c.Device)
+	approval := in.Approved()
+	byIdentity := c.Identity != "" && c.Identity == approval.Identity
+	byAddress := c.Awaits != "" && !byIdentity
+	var from chat.UserID
+	if c.Identity != "" && (byIdentity || byAddress) {
+		from = approval.From
+	}
 	switch {
 	case err != nil || !in.known:
 		return noAccount(), err
-	case !in.takesPassword(), c.Identity == in.User, len(c.Awaits) > 2*HandleBytesMax,
+	case !in.linkable(from), c.Identity == in.User, len(c.Awaits) > 2*HandleBytesMax,
 		c.Identity == "" && c.Awaits == "", c.Identity != "" && !chat.ValidUserID(string(c.Identity)):
-		return fsm.Refuse(chat.Invalid, "this account cannot be linked to this identity"), nil
+		return cannotBeLinked(), nil
 	case in.Linked.Identity != "" && in.Linked.Identity == c.Identity:
 		return fsm.Result{}, nil
-	case in.Linked.Identity != "":
-		return fsm.Refuse(chat.Conflict, "the account is already linked to another identity: unlink it first"), nil
+	case in.Linked.Identity != "" && in.Linked.Identity != from:
+		return alreadyLinked(), nil
+	case c.Identity == "" && in.Approval.Exists(): // the proposer has not seen the new feature level yet
+		return fsm.Refuse(chat.Conflict, "the account's link has just changed: try again"), nil
 	case c.Identity == "":
 		in.Linked = IdentityLink{Awaits: c.Awaits, Replace: c.Replace, SinceMS: in.TimeMS}
 		return in.keep()
-	case c.Awaits != "" && (c.Awaits != in.Linked.Awaits || in.TimeMS-in.Linked.SinceMS > ApprovalLifeMS):
-		return fsm.Refuse(chat.Conflict, "the approval of this link has expired or was withdrawn: run chatnode user link-sso again"), nil
-	case c.Awaits != "" && in.Flags&Disabled != 0: // the address may have passed to someone else
+	case byAddress && (c.Awaits != approval.Awaits() || approval.Expired(in.TimeMS)):
+		return approvalGone(), nil
+	case byAddress && in.Flags&Disabled != 0: // the address may have passed to someone else
 		return fsm.Refuse(chat.Conflict, "the account has been disabled since the link was approved"), nil
 	case s.Epoch != c.Epoch:
 		return sessionEnded(), nil
 	case c.Epoch != 0 && !in.Recent(&s, in.TimeMS):
 		return NotRecent(), nil
 	}
-	in.Linked = IdentityLink{Identity: c.Identity, SinceMS: in.TimeMS, Epoch: in.Epoch, Password: in.Password, Admin: in.Flags&Admin != 0}
-	in.Password = ""
-	known := fsm.Write(nil, Identity{Known: true}) // from now on, no email resets the password
-	if err := errors.Join(in.endTrust(identityLinked, ""), in.dropLinks(""), set(in.W, in.key(kindIdentity, ""), known)); err != nil {
+	return in.beginLink(c.Identity, from)
+}
+
+// beginLink makes an identity the only way into the account.
+func (in *change) beginLink(identity, from chat.UserID) (fsm.Result, error) {
+	link := in.Linked
+	if link.Identity == "" { // after a move, these still describe the account before its first link
+		link = IdentityLink{SinceMS: in.TimeMS, Admin: in.Flags&Admin != 0}
+	}
+	if ProviderPrefix(from) != ProviderPrefix(identity) { // otherwise SCIM has only corrected the identity
+		link.Former = from
+	}
+	link.Identity, link.Epoch, link.Password = identity, in.Epoch, cmp.Or(in.Password, link.Password)
+	in.Linked, in.Approval, in.Password, in.Exempt = link, Approval{}, "", false
+
+	var described Identity
+	var err error
+	if in.Level >= fsm.Level9 { // it says which rights a provider may take back
+		described, _, err = find[Identity](in.W, in.key(kindIdentity, ""))
+	}
+	described.Known = true // from now on, no email resets the password
+	if err == nil {
+		err = in.endTrust(identityLinked, "")
+	}
+	if err == nil {
+		err = in.dropLinks("")
+	}
+	if err == nil {
+		err = set(in.W, in.key(kindIdentity, ""), fsm.Write(nil, described))
+	}
+	if err != nil {
 		return fsm.Result{}, err
 	}
 	return in.keep()
 }
 
-// UnlinkIdentity undoes a [LinkIdentity]. The link may have been to the wrong person, so what they could have set up is revoked too.
+// UnlinkIdentity undoes a [LinkIdentity], and returns the account to its password or its former provider. The link may have been to the
+// wrong person, so what they could have set up is revoked too.
 type UnlinkIdentity struct {
 	User     chat.UserID
-	Identity chat.UserID // the linked identity, or "" to withdraw an approval
+	Identity chat.UserID // the linked identity, or "" to withdraw an approval of feature level 8
 }
 
 // Walk implements [fsm.Walker].
@@ -159,13 +229,21 @@ func (in *change) unlinkIdentity(c UnlinkIdentity) (fsm.Result, error) {
 	case was.Identity != c.Identity:
 		return fsm.Refuse(chat.Conflict, "the account's link has just changed: try again"), nil
 	}
-	in.Linked = IdentityLink{}
+	in.Linked, in.Approval, in.Exempt = IdentityLink{}, Approval{}, false
 	if was.Identity == "" {
 		return in.keep()
 	}
-	in.Password = cmp.Or(in.Password, was.Password) // an operator may have set a newer one
-	if in.Rejected {                                // the user may have left the company
-		in.Password = ""
+	password := cmp.Or(in.Password, was.Password) // an operator may have set a newer one
+	if in.Rejected {                              // the user may have left the company
+		password = ""
+	}
+	in.Password = ""
+	switch was.Former {
+	case "":
+		in.Password = password
+	case in.User:
+	default:
+		in.Linked = IdentityLink{Identity: was.Former, SinceMS: was.SinceMS, Epoch: in.Epoch, Password: password, Admin: was.Admin}
 	}
 	if m.Identity.Admin && !was.Admin {
 		in.Flags &^= Admin
@@ -175,33 +253,23 @@ func (in *change) unlinkIdentity(c UnlinkIdentity) (fsm.Result, error) {
 			err = errors.Join(err, in.W.Delete(in.key(kindAddress, a.Address)))
 		}
 	}
-	if err = errors.Join(err, in.endTrust(identityUnlinked, ""), in.dropLinks(""), in.W.Delete(in.key(kindIdentity, ""))); err != nil {
+	if err = errors.Join(err, in.endTrust(identityUnlinked, ""), in.dropLinks(""), in.forgetProvider(was.Former != "")); err != nil {
 		return fsm.Result{}, err
 	}
 	return in.keep()
 }
 
-// withdrawnPassword is a hash that no password matches.
-const withdrawnPassword = "$argon2id$v=19$m=19456,t=2,p=1$AAAAAAAAAAAAAAAAAAAAAA$AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA"
-
-// unlinked repeats the end of a link or an approval, and gives `then` the password that returns with it.
-func (c Comparison) unlinked(then *Known, later *Account) error {
-	was := then.Linked
-	if was.Handle() == "" || was.Handle() == later.Linked.Handle() {
-		return nil
+// forgetProvider deletes what a provider has said about the user. If another provider remains, only the address goes, because it receives
+// the user's notices.
+func (in *change) forgetProvider(anotherRemains bool) error {
+	key := in.key(kindIdentity, "")
+	if !anotherRemains {
+		return in.W.Delete(key)
 	}
-	then.Password = cmp.Or(then.Password, was.Password)
-	what := "the SSO link of " + string(then.User)
-	return errors.Join(c.Repeat(what, UnlinkIdentity{User: then.User, Identity: was.Identity}), c.Repeat(what, FreeHandle{Handle: was.Handle(), User: then.User}))
-}
-
-// linked repeats a link, because the password would otherwise work again for someone whom the provider has removed.
-func (c Comparison) linked(then *Known, later *Account) error {
-	is := later.Linked
-	if !then.Exists || is.Identity == "" || is.Identity == then.Linked.Identity {
-		return nil
+	described, _, err := find[Identity](in.W, key)
+	if err != nil {
+		return err
 	}
-	what := "signing in as " + string(then.User) + " without SSO"
-	link := LinkIdentity{SessionID: SessionID{User: then.User}, Identity: is.Identity}
-	return errors.Join(c.Repeat(what, ClaimHandle{Handle: is.Handle(), User: then.User}), c.Repeat(what, link))
+	described.Known, described.Address = true, ""
+	return set(in.W, key, fsm.Write(nil, described))
 }

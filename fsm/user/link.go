@@ -115,6 +115,9 @@ func (in *change) nameKeys(l *Link) (keys [][]byte) {
 // link deletes the SSO [Link] of the device's previous session. If the sign-in ticket has a Link, that Link is attached to the
 // new session.
 func (in *change) link(device chat.DeviceID, t ticket) error {
+	if len(t.Link) == 0 && in.followsProvider() { // signing in with a password must not stop the checks
+		return nil
+	}
 	if err := in.dropLink(device); err != nil || len(t.Link) == 0 {
 		return err
 	}

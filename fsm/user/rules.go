@@ -74,6 +74,8 @@ var rules = fsm.MustRules(
 	ofUser((*change).setIdentity),
 	ofUser((*change).linkIdentity),
 	ofUser((*change).unlinkIdentity),
+	ofUser((*change).setApproval),
+	ofUser((*change).setExempt),
 	ofUser((*change).makeLinkedTicket),
 	ofUser((*change).beginCheck),
 	ofUser((*change).endCheck),

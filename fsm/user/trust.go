@@ -157,6 +157,9 @@ func (in *change) unverify(which reach, session uint64, mailedTo string) error {
 // suspendLinks marks the user as rejected, unless another sign-in remains. It also deletes the push subscriptions and webhooks that were
 // registered with the provider's own tokens, which have no session.
 func (in *change) suspendLinks(routine bool) error {
+	if err := in.endOtherWaysIn(); err != nil {
+		return err
+	}
 	if remains, err := hasSignIn(in.W, in.Group, in.User); err != nil || remains {
 		return err
 	}

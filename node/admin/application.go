@@ -176,8 +176,7 @@ func (a *admin) oneUser(r *http.Request) (any, error) {
 	if chat.CodeOf(err) == chat.NotFound {
 		return answer, nil
 	}
-	one := answerOf(&known.Account)
-	one.SSO = one.Kind == "token" && a.UsesSSO(known.ProviderID())
+	one := a.listed(&known.Account)
 	if who := callerOf(r); known.Erasure == user.Erasing && (who.Admin || who.IsApp()) { // other roles cannot list conversations
 		ctx, cancel := context.WithTimeout(r.Context(), erasurePendingWait)
 		defer cancel()

@@ -116,7 +116,7 @@ func Routes(d Deps) []api.Route {
 		a.post("users/disable", authz.Role(auth.RoleApp), http.StatusOK, a.onUser(a.exceptAdmins(a.disableUser), "disabled")),
 		a.post("users/delete", authz.Role(auth.RoleApp), http.StatusOK, a.onUser(a.exceptAdmins(a.deleteUser), "erase")),
 		a.post("users/guest", authz.Role(auth.RoleApp), http.StatusOK, a.onUser(a.convertUser, "guest")),
-		a.post("users/reset", authz.FullAdmin, http.StatusOK, a.recent(a.onUser(a.resetUser, "password", "ticket"))),
+		a.post("users/reset", authz.FullAdmin, http.StatusOK, a.recent(a.onUser(a.resetUser, "password", "ticket", "sso_exception"))),
 		a.post("users/link", authz.FullAdmin, http.StatusOK, a.recent(a.renewLink)),
 		a.post("users/two-factor/reset", authz.FullAdmin, http.StatusOK, a.recent(a.onUser(a.resetFactors))),
 		a.read("two-factor", authz.Role(auth.RoleRead), a.factorPolicy),

@@ -48,6 +48,7 @@ func (a *admin) userPage(r *http.Request) (any, error) {
 	for i, found := range page.Accounts {
 		u := describeUser(found.User, found.State)
 		u.Name, u.Email, u.SSO = found.Name, found.Address, u.Kind == "token" && (found.Linked || a.UsesSSO(found.User))
+		u.AwaitsSSO = u.AwaitsSSO || q.Filter == usersearch.Unlinked
 		answer.Users[i] = u
 	}
 	if q.Filter == usersearch.Guests && q.Addresses && len(answer.Users) > 0 {

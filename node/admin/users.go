@@ -27,6 +27,8 @@ type UserRequest struct {
 	Device   string      `json:"device,omitempty"` // the device whose session to revoke
 	Ticket   bool        `json:"ticket,omitempty"` // add, reset: issue a ticket with which the user sets a password
 	Erase    bool        `json:"erase,omitempty"`  // delete: also delete the user's messages and reactions
+
+	SSOException bool `json:"sso_exception,omitempty"` // reset: the password outlasts the user's removal at the identity provider
 }
 
 // UserAnswer describes an account.
@@ -47,6 +49,10 @@ type UserAnswer struct {
 	CreatedMS int64       `json:"created_ms,omitempty"`
 	Key       string      `json:"key,omitempty"`    // a bot's API key, returned only once
 	Ticket    string      `json:"ticket,omitempty"` // a single-use sign-in token
+
+	AwaitsSSO bool                `json:"awaits_sso,omitempty"` // an approved link has not taken effect yet
+	SSOLink   *account.LinkStatus `json:"sso_link,omitempty"`   // not in pages
+	Warning   string              `json:"warning,omitempty"`    // reset: the user signs in with single sign-on
 
 	// ErasurePending lists, in the response about one user, some of their conversations in which the running erasure has not begun.
 	ErasurePending []chat.ConvID `json:"erasure_pending,omitempty"`
@@ -114,8 +120,15 @@ func describeUser(u chat.UserID, s usersearch.State) UserAnswer {
 	return UserAnswer{
 		User: u, Kind: kind, CreatedMS: s.CreatedMS, Roles: account.RolesOf(&user.Account{Flags: s.Flags}).Names(),
 		Admin: s.Flags&user.Admin != 0, Disabled: s.Flags&user.Disabled != 0, Deleted: s.Flags&user.Deleted != 0,
-		Guest: s.Flags&user.Guest != 0, Erasure: erasureNames[s.Erasure], TwoFactor: s.TwoFactor,
+		Guest: s.Flags&user.Guest != 0, Erasure: erasureNames[s.Erasure], TwoFactor: s.TwoFactor, AwaitsSSO: s.AwaitsSSO,
 	}
+}
+
+// listed describes an account in a list.
+func (a *admin) listed(u *user.Account) UserAnswer {
+	answer := answerOf(u)
+	answer.SSO, answer.SSOLink = answer.Kind == "token" && a.UsesSSO(u.ProviderID()), a.Accounts.LinkStatus(u)
+	return answer
 }
 
 func (a *admin) users(r *http.Request) (any, error) {
@@ -131,8 +144,7 @@ func (a *admin) users(r *http.Request) (any, error) {
 	}
 	answer := UsersAnswer{Users: make([]UserAnswer, len(all))}
 	for i := range all {
-		answer.Users[i] = answerOf(&all[i])
-		answer.Users[i].SSO = answer.Users[i].Kind == "token" && a.UsesSSO(all[i].ProviderID())
+		answer.Users[i] = a.listed(&all[i])
 	}
 	return answer, nil
 }
@@ -240,8 +252,14 @@ func (a *admin) resetUser(r *http.Request, req UserRequest) (any, error) {
 	if err := req.signsIn(); err != nil {
 		return nil, err
 	}
-	addresses, err := a.Accounts.SelfVerified(r.Context(), req.User)
-	answer := UserAnswer{User: req.User, Unverified: addresses}
+	known, err := a.Accounts.Known(r.Context(), req.User)
+	if err != nil {
+		return nil, err
+	}
+	answer := UserAnswer{User: req.User}
+	if answer.Warning, err = a.resetWarning(&known.Account, req.SSOException); err == nil {
+		answer.Unverified, err = a.Accounts.SelfVerified(r.Context(), req.User)
+	}
 	switch {
 	case err != nil:
 	case req.Ticket:
@@ -249,11 +267,32 @@ func (a *admin) resetUser(r *http.Request, req UserRequest) (any, error) {
 	default:
 		err = a.Accounts.Reset(r.Context(), req.User, req.Password)
 	}
+	if err == nil && known.Exempt != req.SSOException {
+		err = a.Accounts.SetExempt(r.Context(), req.User, req.SSOException)
+	}
 	if err != nil {
 		return nil, err
 	}
-	a.by(r).Info("reset a user's sign-in credentials", "user", string(req.User))
+	log := a.by(r)
+	if answer.Warning != "" {
+		log = log.With("identity", string(known.ProviderID()), "sso_exception", req.SSOException)
+	}
+	log.Info("reset a user's sign-in credentials", "user", string(req.User))
 	return answer, nil
+}
+
+// resetWarning returns "" unless the user signs in with single sign-on. It fails for an exception that cannot be made.
+func (a *admin) resetWarning(u *user.Account, exception bool) (string, error) {
+	usesSSO := u.Linked.Identity != "" || !user.ValidName(u.User) && a.UsesSSO(u.User)
+	switch {
+	case !usesSSO && exception:
+		return "", chat.E("user", chat.Invalid, string(u.User)+" does not sign in with single sign-on yet: reset the password without an exception", nil)
+	case !usesSSO:
+		return "", nil
+	case exception:
+		return a.Accounts.ResetWarning(u, true), a.Router.Level().Require(fsm.Level9, "user", "an exception from single sign-on")
+	}
+	return a.Accounts.ResetWarning(u, false), nil
 }
 
 func (a *admin) invite(r *http.Request) (any, error) {

@@ -56,7 +56,7 @@ func TestRevocationsAcrossASlotMove(t *testing.T) {
 // TestHandlesAreFreedInOtherGroups swaps two identities after the restore point. Each handle must be freed before it is claimed.
 func TestHandlesAreFreedInOtherGroups(t *testing.T) {
 	c := newTea(t)
-	handle := func(identity chat.UserID) string { return user.IdentityLink{Identity: identity}.Handle() }
+	handle := user.IdentityHandle
 	link := func(u, identity chat.UserID) {
 		c.accept(user.ClaimHandle{Handle: handle(identity), User: u})
 		c.accept(user.LinkIdentity{SessionID: user.SessionID{User: u}, Identity: identity})

@@ -125,15 +125,27 @@ func (s *Provisioning) Provisioned(ctx context.Context, u chat.UserID, fn func(*
 	})
 }
 
+// eachRecord calls fn for the SCIM record that each of a user's providers has for them.
 func (s *Provisioning) eachRecord(ctx context.Context, u chat.UserID, fn func(*Roster, *user.Record) error) error {
+	rosters := user.RostersOf(u)
+	if s.mayBeLinked(u) {
+		known, err := s.account(ctx, u)
+		if err != nil {
+			return err
+		}
+		for _, identity := range known.Identities() {
+			rosters = append(rosters, user.RostersOf(identity)...)
+		}
+	}
+	slices.Sort(rosters)
+	return s.eachRecordIn(ctx, slices.Compact(rosters), u, fn)
+}
+
+func (s *Provisioning) eachRecordIn(ctx context.Context, rosters []string, u chat.UserID, fn func(*Roster, *user.Record) error) error {
 	if s.deps.Store.Level() < fsm.LevelOf(fsm.TagSetRecord) {
 		return nil
 	}
-	identity, err := s.directory.ProviderID(ctx, u)
-	if err != nil {
-		return err
-	}
-	for _, name := range user.RostersOf(identity) {
+	for _, name := range rosters {
 		r := &Roster{s, name}
 		page, err := r.Read(ctx, user.RecordOf(u))
 		if err == nil && len(page.Records) > 0 {

@@ -38,53 +38,86 @@ func (s *Provisioning) LinkOwn(ctx context.Context, who auth.Principal, identity
 	}
 	m, err := s.mailbox(ctx, who.User)
 	if err == nil {
-		err = checkLinkable(&m)
+		err = s.checkLinkable(&m, false) // users cannot leave the provider that decides about their access
 	}
-	if err == nil {
-		replaces, err = s.checkIdentity(ctx, who.User, identity, true)
+	if err != nil {
+		return false, err
 	}
-	if err != nil || dryRun {
+	var duplicate user.Account
+	if expected := m.Account.Approval.Identity; expected != identity {
+		if duplicate, err = s.checkIdentity(ctx, who.User, identity, true); err == nil && expected != "" && !dryRun {
+			err = s.withdraw(ctx, &m.Account)
+		}
+	}
+	if replaces = duplicate.CreatedMS != 0; err != nil || dryRun {
 		return replaces, err
 	}
 	return replaces, s.link(ctx, user.LinkIdentity{SessionID: credentialOf(who), Identity: identity})
 }
 
-func checkLinkable(m *user.Mailbox) error {
+// currentIdentity returns the identity with which an account signs in, or "" if it was made for a password and is not linked.
+func (s backend) currentIdentity(m *user.Mailbox) chat.UserID {
+	a := &m.Account
+	prefix := string(user.ProviderPrefix(a.User))
+	switch {
+	case a.Linked.Identity != "":
+		return a.Linked.Identity
+	case a.Approval.Identity != "": // SCIM may have described the user since
+		return a.Approval.From
+	case m.Identity.Known && a.Password == "", prefix != "" && slices.Contains(s.deps.Issuers, prefix):
+		return a.User
+	}
+	return ""
+}
+
+// checkLinkable returns an error unless an account can get an identity. If it has one already, it must be moving to another provider.
+func (s backend) checkLinkable(m *user.Mailbox, moves bool) error {
 	switch a := &m.Account; {
 	case a.CreatedMS == 0 || a.Flags&user.Deleted != 0:
 		return cannotLink("no account has this name")
-	case a.Linked.Identity != "":
+	case a.Linked.Identity != "" && !moves:
 		return cannotLink("the account is already linked to %s; unlink it first", a.Linked.Identity)
 	case a.Flags&user.Disabled != 0:
 		return cannotLink("the account is disabled; enable it first")
-	case a.Flags&user.Bot != 0, !user.ValidName(a.User), m.Identity.Known && a.Password == "":
+	case moves:
+		return s.deps.Store.Level().RequireAs(chat.Conflict, fsm.Level9, opLink, "moving an account to another identity provider")
+	case s.currentIdentity(m) != "":
+		return cannotLink("single sign-on has created this account; an administrator can only move it to another provider")
+	case a.Flags&user.Bot != 0, !user.ValidName(a.User):
 		return cannotLink("only an account that can have a password can be linked")
 	}
 	return nil
 }
 
-// checkIdentity returns an error unless an identity can be linked to u, and reports whether it has a duplicate.
-func (s *Provisioning) checkIdentity(ctx context.Context, u, identity chat.UserID, replaceUsed bool) (hasDuplicate bool, err error) {
-	holder, holderErr := s.holderOf(ctx, user.IdentityLink{Identity: identity})
+// checkIdentity returns an error unless an identity can be linked to u. It returns the identity's duplicate, or the zero value.
+func (s *Provisioning) checkIdentity(ctx context.Context, u, identity chat.UserID, replaceUsed bool) (none user.Account, err error) {
+	holder, err := s.holderOf(ctx, user.IdentityHandle(identity))
+	if err != nil {
+		return none, err
+	}
 	duplicate, err := s.account(ctx, identity)
-	switch err = errors.Join(holderErr, err); {
+	switch {
 	case err != nil:
-		return false, err
+		return none, err
 	case holder.Exists && holder.User != u:
-		return false, cannotLink("%s is already linked to the account %s", identity, holder.User)
-	case identity == u, duplicate.Password != "", duplicate.Flags&user.Bot != 0, duplicate.Linked.Handle() != "":
-		return false, cannotLink("%s is also the name of an account here; give the issuer a prefix", identity)
+		return none, cannotLink("%s is already linked to the account %s", identity, holder.User)
+	case holder.Linked.Former == identity, identity == u && duplicate.Linked.Former == u:
+		return none, cannotLink("the account has moved away from %s; undo that with chatnode user unlink-sso", identity)
+	case !user.ValidName(identity) && len(duplicate.LinkHandles()) > 0:
+		return none, cannotLink("the account %s has moved to another provider, or is about to; unlink it first", identity)
+	case identity == u, duplicate.Password != "", duplicate.Flags&user.Bot != 0, len(duplicate.LinkHandles()) > 0:
+		return none, cannotLink("%s is also the name of an account here; give the issuer a prefix", identity)
 	case duplicate.Status() == user.StatusRevoked: // a link must not let a locked-out person back in
-		return false, cannotLink("the account %s is disabled or deleted; enable it first, or re-create the user at the identity provider", identity)
+		return none, cannotLink("the account %s is disabled or deleted; enable it first, or re-create the user at the identity provider", identity)
 	}
 	if err := s.checkRolesKept(ctx, u, &duplicate.Account); err != nil || replaceUsed {
-		return duplicate.Exists, err
+		return duplicate.Account, err
 	}
 	used, err := s.used(ctx, identity)
 	if used {
 		err = cannotLink("the account %s is in use, and its history cannot be moved; add --replace to disable it", identity)
 	}
-	return duplicate.Exists, err
+	return duplicate.Account, err
 }
 
 // checkRolesKept returns an error if an operator has given a duplicate a role that u lacks. It may be the last administrator. Nor does a
@@ -108,49 +141,67 @@ func (s *Provisioning) checkRolesKept(ctx context.Context, u chat.UserID, duplic
 	return cannotLink("the account %s has a role that %s lacks; move it with chatnode user admin first", duplicate.User, u)
 }
 
-// link applies a link or an approval.
+// link makes an identity the only way into an account.
 func (s *Provisioning) link(ctx context.Context, c user.LinkIdentity) error {
-	wanted := user.IdentityLink{Identity: c.Identity, Awaits: c.Awaits}
-	holder, err := s.holderOf(ctx, wanted)
-	if err == nil && !holder.Exists && holder.User != "" && holder.User != c.User {
-		err = s.freeLinkHandle(ctx, wanted, holder.User)
-	}
+	before, err := s.account(ctx, c.User)
 	if err == nil {
-		err = s.noteHandle(ctx, opLink, wanted.Handle(), c.User)
-	}
-	if chat.CodeOf(err) == chat.Exists {
-		return errIdentityTaken
+		err = s.claimLinkHandles(ctx, c.User, user.IdentityHandle(c.Identity))
 	}
 	if err != nil {
 		return err
 	}
 	ctx = context.WithoutCancel(ctx) // disconnecting must not let a caller avoid the record
 	_, err = s.do(ctx, opLink, string(c.User), c)
-	if c.Identity == "" {
+	s.access.ended(c.User, err)
+	if err != nil {
 		return err
 	}
-	s.access.ended(c.User, err)
-	if err == nil && !holder.Exists {
+	if before.Linked.Identity != c.Identity {
 		s.deps.Log.InfoContext(ctx, "linked an account to an identity", "user", c.User, "identity", c.Identity)
 		s.signIn.Record(ctx, c.User, Event{Name: SSOLinked})
 		s.mail.AlertUser(ctx, c.User, ssoLinked)
 	}
-	if err == nil { // a concurrent request may have taken the claim for a leftover
-		err = s.noteHandle(ctx, opLink, wanted.Handle(), c.User)
-	}
-	if chat.CodeOf(err) == chat.Exists {
-		if _, err = s.do(ctx, opLink, string(c.User), user.UnlinkIdentity{User: c.User, Identity: c.Identity}); err == nil {
-			err = errIdentityTaken
-		}
-	}
-	if err != nil {
+	if err := s.keepIdentityOr(ctx, c.User, c.Identity, user.UnlinkIdentity{User: c.User, Identity: c.Identity}); err != nil {
 		return err
 	}
 	return s.replaceDuplicate(ctx, c.Identity, c.User)
 }
 
-func (s *Provisioning) freeLinkHandle(ctx context.Context, l user.IdentityLink, u chat.UserID) error {
-	_, err := s.do(ctx, opLink, l.Handle(), user.FreeHandle{Handle: l.Handle(), User: u})
+// claimLinkHandles points handles at the account u, unless another account's row names one of them.
+func (s *Provisioning) claimLinkHandles(ctx context.Context, u chat.UserID, handles ...string) error {
+	for _, handle := range handles {
+		holder, err := s.holderOf(ctx, handle)
+		if isLeftOver := !holder.Exists && holder.User != "" && holder.User != u; err == nil && isLeftOver {
+			err = s.freeLinkHandle(ctx, handle, holder.User)
+		}
+		if err == nil {
+			err = s.noteHandle(ctx, opLink, handle, u)
+		}
+		if chat.CodeOf(err) == chat.Exists {
+			return errIdentityTaken
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// keepIdentityOr follows a command that has put an identity into an account's row. A concurrent request may have taken the earlier claim
+// of its handle for a leftover. In that case, it applies the command `undo`.
+func (s *Provisioning) keepIdentityOr(ctx context.Context, u, identity chat.UserID, undo fsm.Command) error {
+	err := s.noteHandle(ctx, opLink, user.IdentityHandle(identity), u)
+	if chat.CodeOf(err) != chat.Exists {
+		return err
+	}
+	if _, err := s.do(ctx, opLink, string(u), undo); err != nil {
+		return err
+	}
+	return errIdentityTaken
+}
+
+func (s *Provisioning) freeLinkHandle(ctx context.Context, handle string, u chat.UserID) error {
+	_, err := s.do(ctx, opLink, handle, user.FreeHandle{Handle: handle, User: u})
 	return err
 }
 
@@ -164,7 +215,7 @@ func (s *Provisioning) replaceDuplicate(ctx context.Context, identity, u chat.Us
 	if err := s.releaseAddress(ctx, identity); err != nil {
 		return err
 	}
-	return s.moveRecord(ctx, identity, u)
+	return s.moveRecord(ctx, identity, identity, u)
 }
 
 func (s *Provisioning) disableDuplicate(ctx context.Context, identity chat.UserID, create bool) error {
@@ -179,49 +230,41 @@ func (s *Provisioning) disableDuplicate(ctx context.Context, identity chat.UserI
 	return nil
 }
 
-// moveRecord points a SCIM record at another account of the same identity. The SCIM groups follow it.
-func (s *Provisioning) moveRecord(ctx context.Context, from, to chat.UserID) error {
-	err := s.eachRecord(ctx, from, func(r *Roster, l *user.Record) error {
-		l.SetAccount(to)
-		return r.Set(ctx, l)
-	})
-	if chat.CodeOf(err) == chat.Conflict {
-		return chat.E(opLink, chat.Unavailable, "the identity provider has just changed this user; try again", err)
-	}
-	return err
-}
-
-// unlink undoes a link or withdraws an approval. The account changes last, because only its row names the identity for a repetition.
+// unlink undoes [Provisioning.link]. The account changes last, because only its row names the identity for a repetition.
 func (s *Provisioning) unlink(ctx context.Context, a *user.Account) error {
 	identity := a.Linked.Identity
-	var err error
-	if identity != "" {
-		err = s.restoreDuplicate(ctx, a)
-	}
-	if err == nil {
-		err = s.freeLinkHandle(ctx, a.Linked, a.User)
-	}
-	if err == nil && identity != "" {
-		err = s.moveRecord(ctx, a.User, identity)
-	}
-	if err != nil {
+	if err := s.releaseIdentity(ctx, a, identity); err != nil {
 		return err
 	}
-	_, err = s.do(context.WithoutCancel(ctx), opLink, string(a.User), user.UnlinkIdentity{User: a.User, Identity: identity})
+	_, err := s.do(context.WithoutCancel(ctx), opLink, string(a.User), user.UnlinkIdentity{User: a.User, Identity: identity})
 	s.access.ended(a.User, err)
-	if err == nil && identity != "" {
+	if err == nil {
 		s.signIn.Record(ctx, a.User, Event{Name: SSOUnlinked})
 	}
 	return err
 }
 
+// releaseIdentity returns an identity and its SCIM record to the identity's own account.
+func (s *Provisioning) releaseIdentity(ctx context.Context, a *user.Account, identity chat.UserID) error {
+	if err := s.restoreDuplicate(ctx, a, identity); err != nil {
+		return err
+	}
+	if err := s.freeLinkHandle(ctx, user.IdentityHandle(identity), a.User); err != nil {
+		return err
+	}
+	return s.moveRecord(ctx, identity, a.User, "")
+}
+
 // restoreDuplicate prepares the account to which an identity returns, so that unlinking gives the person no more access than they had.
-func (s *Provisioning) restoreDuplicate(ctx context.Context, linked *user.Account) error {
-	identity, matched := linked.Linked.Identity, duplicateHandle(linked.User)
+func (s *Provisioning) restoreDuplicate(ctx context.Context, linked *user.Account, identity chat.UserID) error {
+	if identity == "" {
+		return nil
+	}
+	matched := duplicateHandle(linked.User)
 	if _, err := s.do(ctx, opLink, matched, user.FreeHandle{Handle: matched, User: identity}); err != nil { // the match may have been wrong
 		return err
 	}
-	if holder, err := s.holderOf(ctx, linked.Linked); err != nil || holder.Exists && holder.User != linked.User {
+	if holder, err := s.holderOf(ctx, user.IdentityHandle(identity)); err != nil || holder.Exists && holder.User != linked.User {
 		return err
 	}
 	if linked.Flags&user.Guest != 0 {
@@ -238,17 +281,22 @@ func (s *Provisioning) restoreDuplicate(ctx context.Context, linked *user.Accoun
 	return nil
 }
 
-// deleteDuplicate precedes the deletion of a linked account. It deletes the same person's other account too, and so keeps their identity out.
+// deleteDuplicate precedes the deletion of a linked account. It deletes the same person's other accounts too, and so keeps their
+// identities out.
 func (s *Provisioning) deleteDuplicate(ctx context.Context, u chat.UserID, deletion func(chat.UserID) fsm.Command) error {
 	known, err := s.account(ctx, u)
-	identity := known.Linked.Identity
-	if err != nil || identity == "" || known.Flags&user.Deleted != 0 {
+	if err != nil || known.Flags&user.Deleted != 0 {
 		return err
 	}
-	if err = s.disableDuplicate(ctx, identity, true); err == nil {
-		_, err = s.do(ctx, opDelete, string(identity), deletion(identity))
+	for _, identity := range known.Identities() {
+		if err := s.disableDuplicate(ctx, identity, true); err != nil {
+			return err
+		}
+		if _, err := s.do(ctx, opDelete, string(identity), deletion(identity)); err != nil {
+			return err
+		}
 	}
-	return err
+	return nil
 }
 
 // checkNotLinked keeps an operator who names a linked identity from believing that its user is locked out.

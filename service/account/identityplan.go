@@ -1,6 +1,7 @@
 package account
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -19,6 +20,7 @@ type LinkOptions struct {
 	Prefix  string `json:"prefix,omitempty"`  // of the identity provider
 	Replace bool   `json:"replace,omitempty"` // also disable duplicates that are in use
 	DryRun  bool   `json:"dry_run,omitempty"`
+	Move    bool   `json:"move,omitempty"` // also move accounts that are linked to another provider
 }
 
 // LinkTarget names an account to link or unlink.
@@ -43,6 +45,15 @@ type LinkOutcome struct {
 	Identity chat.UserID `json:"identity,omitempty"`
 	Email    string      `json:"email,omitempty"`
 	Note     string      `json:"note,omitempty"`
+
+	Pending bool `json:"pending,omitempty"` // nobody has signed in with the identity yet, so the person still signs in as before
+}
+
+func (o *LinkOutcome) addNote(text string) {
+	if o.Note != "" && text != "" {
+		o.Note += "; "
+	}
+	o.Note += text
 }
 
 // settle turns an error that concerns only this account into its outcome.
@@ -53,69 +64,155 @@ func (o LinkOutcome) settle(err error) (LinkOutcome, error) {
 	return o, err
 }
 
-var errOwnAccount = cannotLink("this would end your own session; run the command with the auth secret instead")
-
-// LinkAccount links an account on behalf of an administrator. If its identity is not known yet, the account waits for it.
-func (s *Provisioning) LinkAccount(ctx context.Context, by auth.Principal, t LinkTarget, o LinkOptions) (LinkOutcome, error) {
-	out := LinkOutcome{User: t.User, State: LinkWaiting}
-	i, err := s.directory.Imported(ctx, t.User)
-	if err != nil {
-		return out, err
-	}
-	linked := i.Account.Linked.Identity
-	if linked != "" && i.Account.Flags&user.Deleted == 0 && (t.To == "" || t.To == string(linked) || foldAddress(t.To) == i.Identity.Address) {
-		out.State, out.Identity = LinkExisting, linked
-	} else if err := s.planLink(ctx, &i, t.To, o, &out); err != nil {
-		return out.settle(err)
-	}
-	if out.State == LinkDone && by.User == t.User && hasSession(by) {
-		return out.settle(errOwnAccount)
-	}
-	if o.DryRun {
-		return out, nil
-	}
-	c := user.LinkIdentity{SessionID: user.SessionID{User: t.User}, Identity: out.Identity}
-	if out.State == LinkWaiting {
-		c.Awaits, c.Replace = o.Prefix+out.Email, o.Replace || t.To == "" && i.Account.Linked.Replace
-	}
-	return out.settle(s.link(ctx, c))
+// linkPlan is what [Provisioning.LinkAccount] is about to do.
+type linkPlan struct {
+	LinkOutcome
+	approval  user.Approval
+	duplicate user.Account
 }
 
-func (s *Provisioning) planLink(ctx context.Context, i *user.Imported, to string, o LinkOptions, out *LinkOutcome) (err error) {
-	if err := checkLinkable(&i.Mailbox); err != nil {
-		return err
+// LinkAccount links an account on behalf of an administrator. Unless its identity has signed in before, the account waits for that.
+func (s *Provisioning) LinkAccount(ctx context.Context, by auth.Principal, t LinkTarget, o LinkOptions) (LinkOutcome, error) {
+	i, err := s.directory.Imported(ctx, t.User)
+	if err != nil {
+		return LinkOutcome{User: t.User}, err
 	}
-	switch {
-	case to == "":
-		out.Identity, out.Email, err = s.matchAccount(ctx, i, o.Prefix)
-		awaits := i.Account.Linked.Awaits // an operator may have stated it
-		if awaits != "" && (chat.CodeOf(err) == chat.Conflict || err == nil && awaits != o.Prefix+out.Email) {
-			return cannotLink("the account awaits %s; change that with --to or unlink-sso", strings.TrimPrefix(awaits, o.Prefix))
+	a, stored, from := &i.Account, i.Account.Approved(), s.currentIdentity(&i.Mailbox)
+	isElsewhere := from != "" && string(user.ProviderPrefix(from)) != o.Prefix && t.To != string(from)
+	moves := isElsewhere && asksForMove(a, t, o)
+	if out, complete := s.existingLink(&i, t.To, o.Prefix, moves); complete != nil {
+		if o.DryRun {
+			return out, nil
 		}
-	case strings.HasPrefix(to, o.Prefix) && to != o.Prefix && chat.ValidUserID(to) && (o.Prefix != "" || !strings.Contains(to, "@")):
-		out.Identity = chat.UserID(to)
-	default:
-		if out.Email, err = handleOf(to); err != nil {
-			return cannotLink("%.120q is neither an email address nor a user ID that begins with %q", to, o.Prefix)
-		}
-		out.Identity, err = s.identityWith(ctx, o.Prefix, out.Email)
+		return out.settle(complete(ctx))
+	}
+
+	plan := linkPlan{LinkOutcome: LinkOutcome{User: t.User, State: LinkWaiting}}
+	if err = s.checkLinkable(&i.Mailbox, moves); err == nil {
+		err = s.planLink(ctx, &i, t.To, o, &plan)
+	}
+	if err == nil && plan.State == LinkDone && !plan.Pending {
+		err = checkNotOwn(by, t.User)
 	}
 	if err != nil {
+		out, err := plan.settle(err)
+		if t.To == "" && a.Flags&user.Deleted == 0 {
+			out.addNote(s.explainWait(a.User, stored))
+		}
+		return out, err
+	}
+	if o.DryRun {
+		return plan.LinkOutcome, nil
+	}
+	if stored.Identity != "" { // it was wrong
+		if err := s.withdraw(ctx, a); err != nil {
+			return plan.settle(err)
+		}
+	}
+	if plan.Identity == "" {
+		return plan.settle(s.approve(ctx, t.User, plan.approval))
+	}
+	return plan.settle(s.assign(ctx, t.User, plan.approval, &plan.duplicate))
+}
+
+// asksForMove reports whether a request means to move an account that has another provider. A run over all accounts must not do that by
+// accident, in a workspace whose providers serve different people.
+func asksForMove(a *user.Account, t LinkTarget, o LinkOptions) bool {
+	if o.Move || t.To != "" || approvesFor(a, o.Prefix) {
+		return true
+	}
+	return !user.ValidName(a.User) && latestTarget(a) == "" // only its name can have selected it
+}
+
+func checkNotOwn(by auth.Principal, u chat.UserID) error {
+	if by.User == u && hasSession(by) {
+		return cannotLink("this would end your own session; run the command with the auth secret instead")
+	}
+	return nil
+}
+
+// existingLink describes the identity that an account already has, if the request asks for no other. The returned function is then not
+// nil, and completes an interrupted earlier request.
+func (s *Provisioning) existingLink(i *user.Imported, to, prefix string, moves bool) (LinkOutcome, func(context.Context) error) {
+	a := &i.Account
+	out := LinkOutcome{User: a.User, State: LinkExisting}
+	names := func(identity chat.UserID) bool {
+		return identity != "" && (to == "" || to == string(identity) || foldAddress(to) == i.Identity.Address)
+	}
+	switch {
+	case a.Flags&user.Deleted != 0:
+	case names(a.Approval.Identity) && (!moves || approvesFor(a, prefix)):
+		out.Identity, out.Pending, out.Note = a.Approval.Identity, true, s.explainWait(a.User, a.Approval)
+		return out, func(ctx context.Context) error { return s.approve(ctx, a.User, a.Approval) }
+	case names(a.Linked.Identity) && !moves:
+		out.Identity = a.Linked.Identity
+		if a.Exempt {
+			out.Note = "has a password that outlasts a removal at the provider"
+		}
+		link := user.LinkIdentity{SessionID: user.SessionID{User: a.User}, Identity: out.Identity}
+		return out, func(ctx context.Context) error { return s.link(ctx, link) }
+	}
+	return out, nil
+}
+
+func (s *Provisioning) planLink(ctx context.Context, i *user.Imported, to string, o LinkOptions, plan *linkPlan) (err error) {
+	if plan.Identity, plan.Email, err = s.findTarget(ctx, i, to, o.Prefix); err != nil {
 		return err
 	}
-	if out.Identity == "" {
-		other, err := s.holderOf(ctx, user.IdentityLink{Awaits: o.Prefix + out.Email})
-		if other.Exists && other.User != out.User {
+	stored := i.Account.Approved()
+	plan.approval = user.Approval{Identity: plan.Identity, From: s.currentIdentity(&i.Mailbox), Replace: o.Replace || to == "" && stored.Replace}
+	if plan.Email != "" {
+		plan.approval.Address = o.Prefix + plan.Email
+	}
+	if plan.Identity == "" {
+		other, err := s.awaiting(ctx, o.Prefix, plan.Email)
+		if other.Exists && other.User != plan.User {
 			return cannotLink("the account %s awaits the same address; unlink it first", other.User)
+		}
+		if stored.Address == plan.approval.Address {
+			plan.addNote(s.explainWait(plan.User, stored))
+		}
+		if stored.Awaits() == plan.approval.Address { // a renewal keeps the reason for the wait
+			plan.approval.Missed, plan.approval.Miss = stored.Missed, stored.Miss
 		}
 		return err
 	}
-	out.State = LinkDone
-	hasDuplicate, err := s.checkIdentity(ctx, out.User, out.Identity, o.Replace)
-	if hasDuplicate {
-		out.Note = "disables the account " + string(out.Identity)
+	plan.State = LinkDone
+	if plan.duplicate, err = s.checkIdentity(ctx, plan.User, plan.Identity, plan.approval.Replace); err != nil {
+		return err
 	}
-	return err
+	if plan.duplicate.CreatedMS != 0 {
+		plan.addNote("disables the account " + string(plan.Identity))
+	}
+	if plan.Pending = !s.linksAtOnce(&plan.duplicate); plan.Pending {
+		plan.addNote(unusedIdentityNote(plan.approval))
+	} else if plan.duplicate.Epoch == 0 {
+		plan.addNote("nobody has signed in as " + string(plan.Identity) + " yet, but the password stops at once because the upgrade is not finalized")
+	}
+	return nil
+}
+
+// findTarget returns the identity or the email address that a [LinkTarget.To] stands for, or both.
+func (s *Provisioning) findTarget(ctx context.Context, i *user.Imported, to, prefix string) (identity chat.UserID, address string, err error) {
+	hasPrefix := strings.HasPrefix(to, prefix) && to != prefix
+	isIdentity := hasPrefix && chat.ValidUserID(to) && (prefix != "" || !strings.Contains(to, "@"))
+	switch {
+	case isIdentity:
+		return chat.UserID(to), "", nil
+	case to != "":
+		if address, err = handleOf(to); err != nil {
+			return "", "", cannotLink("%.120q is neither an email address nor a user ID that begins with %q", to, prefix)
+		}
+		identity, err = s.identityWith(ctx, prefix, address)
+		return identity, address, err
+	}
+	identity, address, err = s.matchAccount(ctx, i, prefix)
+	stated := i.Account.Approved() // an operator may have named another address
+	differs := chat.CodeOf(err) == chat.Conflict || err == nil && stated.Address != prefix+address
+	if stated.Address != "" && differs {
+		return identity, address, cannotLink("the account awaits %s; change that with --to or unlink-sso", strings.TrimPrefix(stated.Address, prefix))
+	}
+	return identity, address, err
 }
 
 // matchAccount returns an account's identity, if it is known, and the verified email address that identifies the user.
@@ -175,7 +272,13 @@ func (s *Provisioning) noteDuplicate(ctx context.Context, u, identity chat.UserI
 		return nil
 	}
 	m, err := s.mailbox(ctx, u)
-	if err != nil || !m.Verified(address) || m.Identity.Known {
+	if err != nil || !m.Verified(address) {
+		return err
+	}
+	if expected := m.Account.Approval.Identity; sameProvider(expected, identity) && expected != identity && m.Account.Approval.Miss == 0 {
+		err = s.noteMiss(ctx, &m.Account, identity, user.MissOther, cannotLink("it has the account's address, but the account awaits %s", expected))
+	}
+	if err != nil || m.Identity.Known {
 		return err
 	}
 	if err := s.noteHandle(ctx, opLink, duplicateHandle(u), identity); chat.CodeOf(err) != chat.Exists {
@@ -187,21 +290,39 @@ func (s *Provisioning) noteDuplicate(ctx context.Context, u, identity chat.UserI
 // UnlinkAccount undoes [Provisioning.LinkAccount] or [Provisioning.LinkOwn] on behalf of an administrator.
 func (s *Provisioning) UnlinkAccount(ctx context.Context, by auth.Principal, t LinkTarget, o LinkOptions) (LinkOutcome, error) {
 	known, err := s.account(ctx, t.User)
-	l := known.Linked
-	out := LinkOutcome{User: t.User, State: LinkUndone, Identity: l.Identity, Email: strings.TrimPrefix(l.Awaits, o.Prefix)}
-	switch {
-	case err != nil:
+	out := LinkOutcome{User: t.User, State: LinkUndone}
+	if err != nil {
 		return out, err
-	case l.Handle() == "", known.Flags&user.Deleted != 0, !strings.HasPrefix(string(l.Identity)+l.Awaits, o.Prefix):
+	}
+	l, approval := known.Linked, known.Approved()
+	newest := latestTarget(&known.Account)
+	withdraws := approval.Exists() && strings.HasPrefix(string(newest), o.Prefix)
+	unlinks := l.Identity != "" && strings.HasPrefix(string(l.Identity), o.Prefix) && (!withdraws || sameProvider(newest, l.Identity))
+	out.Identity, out.Email = approval.Identity, approvedAddress(approval)
+	remains := approval.From
+	if unlinks {
+		out.Identity, remains = l.Identity, l.Former
+	}
+	// Without a prefix, repeating the command would undo the link to the remaining provider too.
+	isAmbiguous := o.Prefix == "" && user.ProviderPrefix(newest) != "" && remains != "" && remains != t.User
+	switch {
+	case known.Flags&user.Deleted != 0, !withdraws && !unlinks:
 		return out.settle(cannotLink("the account is not linked to this provider"))
-	case l.Identity == "":
-	case by.User == t.User && hasSession(by):
-		return out.settle(errOwnAccount)
-	case l.Password == "" || known.Rejected:
+	case isAmbiguous:
+		return out.settle(cannotLink("the account has two providers; add --prefix %s to return it to %s", user.ProviderPrefix(newest), remains))
+	case remains != "":
+		out.Note = "signs in as " + string(remains) + " afterward"
+	case unlinks && (cmp.Or(known.Password, l.Password) == "" || known.Rejected):
 		out.Note = "has no password afterward; run chatnode user reset " + string(t.User) + " --link"
 	}
-	if o.DryRun {
-		return out, nil
+	if unlinks {
+		err = checkNotOwn(by, t.User)
 	}
-	return out.settle(s.unlink(ctx, &known.Account))
+	if err == nil && !o.DryRun && approval.Exists() {
+		err = s.withdraw(ctx, &known.Account)
+	}
+	if err == nil && !o.DryRun && unlinks {
+		err = s.unlink(ctx, &known.Account)
+	}
+	return out.settle(err)
 }

@@ -51,6 +51,10 @@ func (s *Provisioning) addByOperator(ctx context.Context, name, password string,
 	if err != nil {
 		return nil, err
 	}
+	if known.Linked.Identity != "" && known.Flags&user.Deleted == 0 {
+		return nil, chat.E("add", chat.Exists, string(u)+" already has an account, and signs in with single sign-on; to add a password, "+
+			"use chatnode user reset", nil).WithReason(chat.ReasonUsernameTaken)
+	}
 	if known.Exists && known.Password == "" && known.Flags == 0 {
 		if err := s.checkNotImported(ctx, u); err != nil {
 			return nil, err

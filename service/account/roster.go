@@ -77,7 +77,7 @@ func (r *Roster) change(ctx context.Context, c user.SetRecord) (stamp uint64, er
 func (r *Roster) apply(ctx context.Context, o user.Order) error {
 	done := user.EndOrder{Roster: r.name, User: o.User, Stamp: o.Stamp}
 	// The record may not have followed a link yet. A deactivation then applies to both accounts, and to the first even if the lookup fails.
-	account, unknown := r.s.access.followLink(ctx, o.ProviderID())
+	account, unknown := r.accountOf(ctx, o.Standing)
 	if !o.Active && (unknown != nil || account != o.User) {
 		if err := r.applyToAccount(ctx, o); err != nil {
 			return err
@@ -94,7 +94,11 @@ func (r *Roster) apply(ctx context.Context, o user.Order) error {
 	return err
 }
 
-func (r *Roster) applyToAccount(ctx context.Context, o user.Order) (err error) {
+func (r *Roster) applyToAccount(ctx context.Context, o user.Order) error {
+	moved, err := r.hasMovedAway(ctx, o.User)
+	if err != nil || moved {
+		return err
+	}
 	if o.Guest { // first, because SetActive would create or enable a member
 		err = r.convert(ctx, o.User, true)
 	}

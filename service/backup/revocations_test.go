@@ -188,7 +188,7 @@ func TestLaterRevocations(t *testing.T) {
 
 func TestRestoreKeepsCorrectedLinks(t *testing.T) {
 	s := newScene(t, 2, t.TempDir(), Options{Note: func(text string) { t.Errorf("note: %s", text) }})
-	handle := func(identity chat.UserID) string { return user.IdentityLink{Identity: identity}.Handle() }
+	handle := user.IdentityHandle
 	link := func(u, identity chat.UserID) {
 		s.accept(user.ClaimHandle{Handle: handle(identity), User: u})
 		s.accept(user.LinkIdentity{SessionID: user.SessionID{User: u}, Identity: identity})

@@ -62,7 +62,7 @@ var commandGuards = map[string]string{
 		Register, Vacate, ClaimAdmin, ChangeAccount, OpenSession, RenewSession, EndSession, DeleteUser, EraseAccount, MakeTicket, SetHandle, ClaimHandle,
 		OpenWithFactor, ConfirmSession, ChangeFactors, ReplaceFactors, RecordSignIn,
 		FreeHandle, SetRecord, SetActive, SetDisabled, ChangeGroup, SetIdentity, MakeLinkedTicket, EndLinked, SupersedeLink, LinkIdentity, UnlinkIdentity,
-		AddAddress, VerifyAddress, ResetPassword`,
+		SetApproval, SetExempt, AddAddress, VerifyAddress, ResetPassword`,
 	"the role that an admin route requires": `
 		ImportAccount, AddAlias, FollowExport, SetWorkspace,
 		SetEmoji, SetDefault, ResolveCase, MapGroup, EnableChanges, PutWebhook, DeleteWebhook, RotateWebhook, ResumeWebhook, RaiseLevel,

@@ -80,7 +80,7 @@ var trustCommands = map[string]string{
 		SaveScheduled, CancelScheduled, ClaimScheduled, SettleScheduled`,
 	"it schedules or records a delivery, whose recipient is read again when it is sent": `
 		Due, BulkDue, Pushed, PushCursor, HookCursor, EmailDue, Emailed, EmailCursor, QueueEmail, DequeueEmail, SaveEmailUsage`,
-	"it changes how the user signs in, which the package sso tests": `LinkIdentity, UnlinkIdentity`,
+	"it changes how the user signs in, which the package sso tests": `LinkIdentity, UnlinkIdentity, SetApproval, SetExempt`,
 
 	"it is a step of SCIM, which ends trust with SetActive": `SetRecord, EndOrder, ChangeGroup, MapGroup, EndSync`,
 	"it neither grants nor ends access to an existing account": `

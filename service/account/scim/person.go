@@ -43,7 +43,7 @@ func (c *call) create() (object, error) {
 // store saves the record of a user. The argument `was` is the record's previous state, or the zero value for a new record.
 func (c *call) store(l *user.Record, was user.Standing) error {
 	ctx := c.r.Context()
-	if err := c.roster.FollowLink(ctx, l); err != nil {
+	if err := c.roster.FollowLink(ctx, l, was); err != nil {
 		return err
 	}
 	if was.ProviderID() == l.ProviderID() { // a link does not make it another person
@@ -181,6 +181,8 @@ func (p *person) deactivate(l *user.Record, resource object, skipped error) erro
 
 func (p *person) tell(was, is user.Standing) {
 	switch {
+	case was.ProviderID() != is.ProviderID() && was.User == is.User:
+		p.log.Info("a SCIM update changed the ID of a linked user; the link follows it", "user", is.User, "identity", is.ProviderID(), "former", was.ProviderID())
 	case was.ProviderID() != is.ProviderID():
 		p.log.Warn("a SCIM update changed the attribute that determines a user's ID; the previous account was disabled", "user", is.User, "former", was.User)
 	case was.Active != is.Active:

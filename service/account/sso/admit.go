@@ -57,11 +57,10 @@ func (s *Service) admit(ctx context.Context, p *provider, tokens oidc.Tokens, a 
 		return "", err
 	}
 	id, claims, incomplete := person.id, person.claims, person.incomplete
-	var verified string
-	if claims.AddressVerified() && claims.Address() == claims.Text("email") { // a username is never verified
-		verified = claims.Address()
-	}
-	u, err := s.deps.Accounts.AccountForSignIn(ctx, p.Prefix, person.identity, verified)
+	verified := claims.AddressVerified() && claims.Address() != "" && claims.Address() == claims.Text("email") // a username is never verified
+	u, err := s.deps.Accounts.AccountForSignIn(ctx, account.Arrival{
+		Prefix: p.Prefix, Identity: person.identity, Address: cmp.Or(claims.Address(), claims.Text("email")), Verified: verified,
+	})
 	if err != nil {
 		return "", fmt.Errorf("%s: %w", person.identity, err)
 	}
@@ -70,7 +69,7 @@ func (s *Service) admit(ctx context.Context, p *provider, tokens oidc.Tokens, a 
 	}
 	who := account.ExternalProfile{
 		Name: cmp.Or(claims.Name(), a.name), Address: claims.Address(), Picture: s.picture(ctx, p, u, claims.Text("picture"), tokens.Access),
-		Unverified: verified == "",
+		Unverified: !verified,
 	}
 	if admin := claims.HasAny(p.GroupsClaim, p.AdminGroups...); admin || incomplete == nil {
 		who.Admin = &admin

@@ -91,6 +91,11 @@ func TestOnlyApprovedAndVerifiedAddressLinks(t *testing.T) {
 		"kelvin":   {"email": "\u212aim@example.org", "email_verified": true},
 	} {
 		m.idp.Set(name, claims)
+		if name != "lee" && name != "kelvin" { // they may be lee, who must not get an empty account
+			m.wantRefused(m.try(name), sso.Failed, "has not verified it")
+			_, err := m.accounts.Reserve(ctx, chat.UserID("staff:"+name))
+			m.succeeds(err)
+		}
 		m.becomes(name, chat.UserID("staff:"+name))
 	}
 	m.linkLee(true, account.LinkWaiting) // none of them counts as lee's duplicate either
@@ -126,7 +131,7 @@ func (issuerTokens) Verify(token string, now time.Time) (auth.Principal, error) 
 
 func (m moving) verifier() *auth.Verifier {
 	v := auth.NewVerifier(issuerTokens{}, time.Now, nil)
-	v.Current, v.AccountOf = m.accounts.Current, m.accounts.AccountOf
+	v.Current, v.AccountOf = m.accounts.Current, m.accounts.AccountForToken
 	return v
 }
 

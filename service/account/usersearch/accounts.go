@@ -35,21 +35,24 @@ const (
 	Deleted
 	Admins // full administrators and operators
 	Bots
-	Guests // requires feature level 6
+	Guests   // requires feature level 6
+	Unlinked // approved for single sign-on, but not linked yet
 )
 
 // Filters returns the names of the filters, in the order of the constants.
 func Filters() []string {
-	return []string{"all", "active", "disabled", "deleted", "admins", "bots", "guests"}
+	return []string{"all", "active", "disabled", "deleted", "admins", "bots", "guests", "unlinked"}
 }
 
 // needle returns the substring that an entry's text contains if the account passes the filter. Filters therefore use the index too.
 func (f Filter) needle() string { return "\x03" + string(rune('a'+f)) + "\x03" }
 
-func filtersOf(flags user.Flags) (needles string) {
+func filtersOf(a *user.Account) (needles string) {
+	flags := a.Flags
 	for f, passes := range []bool{
 		Active: flags&(user.Disabled|user.Deleted) == 0, Disabled: flags&user.Disabled != 0, Deleted: flags&user.Deleted != 0,
 		Admins: flags&(user.Admin|user.Roles) != 0, Bots: flags&user.Bot != 0, Guests: flags&user.Guest != 0,
+		Unlinked: flags&user.Deleted == 0 && a.Approved().Exists(),
 	} {
 		if passes {
 			needles += Filter(f).needle()
@@ -94,12 +97,14 @@ type State struct {
 	HasPassword bool
 	TwoFactor   bool
 	Linked      bool // to an identity provider
+	AwaitsSSO   bool // it has an approval of feature level 9, which older nodes could not decode
 }
 
 // StateOf returns the state of an account.
 func StateOf(a *user.Account) State {
 	return State{
 		CreatedMS: a.CreatedMS, Flags: a.Flags, Erasure: a.Erasure, HasPassword: a.Password != "", TwoFactor: a.TwoFactor, Linked: a.Linked.Identity != "",
+		AwaitsSSO: a.Flags&user.Deleted == 0 && a.Approval.Exists(),
 	}
 }
 
@@ -119,7 +124,7 @@ func (p *AccountsPage) walk(c *flat.Codec) {
 		flat.Uint(c, &a.CreatedMS)
 		flat.Byte(c, &a.Flags)
 		flat.Byte(c, &a.Erasure)
-		c.Flags(&a.HasPassword, &a.TwoFactor, &a.Linked)
+		c.Flags(&a.HasPassword, &a.TwoFactor, &a.Linked, &a.AwaitsSSO)
 	}
 	c.Flags(&p.More)
 	flat.Count(c, &p.Total, math.MaxInt32)
@@ -186,7 +191,7 @@ func accountEntryOf(l *user.Listing) *entry {
 		Person: Person{User: l.User, Name: truncate(name)}, key: fsm.KeyOfUser(l.User),
 		state: StateOf(&l.Account),
 	}
-	e.text = filtersOf(l.Flags) + nameWords(name) + textindex.Words(string(l.User)) + idMark + identifier(string(l.User))
+	e.text = filtersOf(&l.Account) + nameWords(name) + textindex.Words(string(l.User)) + idMark + identifier(string(l.User))
 	e.wordsEnd = len(e.text)
 	for _, address := range append([]string{l.Address}, l.Handles...) {
 		if address != "" && l.Flags&user.Deleted == 0 {

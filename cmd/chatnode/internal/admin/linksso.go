@@ -29,6 +29,7 @@ type linkFlags struct {
 	account.LinkOptions
 	all, apply bool
 	to, file   string
+	from       string
 }
 
 func (a *app) userLinkSSOCommand() *cobra.Command {
@@ -37,17 +38,23 @@ func (a *app) userLinkSSOCommand() *cobra.Command {
 		Use:   "link-sso [USER...]",
 		Short: "Move accounts from passwords to single sign-on",
 		Long: `Link accounts to their identities at an identity provider. An account keeps its
-ID, history, role and second factors. Its password stops working, and its user
-must sign in again. Without --apply, the command only shows what it would do.
+ID, history, role and second factors. Once the identity has signed in, the
+password stops working, and all devices must sign in again. Without --apply, the
+command only shows what it would do, and why approved accounts still wait.
 
 Accounts are matched by verified email address. If the provider has not presented
-that address yet, the account waits for up to 90 days and keeps its password.`,
+that address yet, the account waits for up to 90 days.
+
+To move accounts from one provider to another, name them, or use --all --from.
+The former provider works until the person has signed in with the new one.`,
 		Example: `  chatnode user link-sso --all
   chatnode user link-sso --all --apply
-  chatnode user link-sso bob --to robert@example.org --apply`,
+  chatnode user link-sso bob --to robert@example.org --apply
+  chatnode user link-sso --all --from staff: --prefix corp:`,
 	})
 	cmd.Flags().StringVar(&f.to, "to", "", "the user's email address at the provider, or their SSO user ID such as staff:8f2c1b9e")
 	cmd.Flags().StringVar(&f.file, "file", "", "CSV file with two columns: an account, and a value as for --to")
+	cmd.Flags().StringVar(&f.from, "from", "", "move accounts from the provider with this prefix; --all then selects those accounts")
 	cmd.Flags().BoolVar(&f.Replace, "replace", false, "link even if the person has written with a separate SSO account, which is then disabled")
 	return cmd
 }
@@ -57,14 +64,15 @@ func (a *app) userUnlinkSSOCommand() *cobra.Command {
 		Use:   "unlink-sso [USER...]",
 		Short: "Move linked accounts back to their passwords",
 		Long: `Undo "chatnode user link-sso", or a link that a user made. The former password
-works again. The user's sessions, invite links and scheduled messages are revoked.
+or provider works again. If the link had taken effect, the user's sessions, invite
+links and scheduled messages are revoked.
 Without --apply, the command only shows what it would do.`,
 		Example: "  chatnode user unlink-sso bob --apply",
 	})
 }
 
 func (a *app) linkCommand(f *linkFlags, cmd *cobra.Command) *cobra.Command {
-	cmd.Flags().BoolVar(&f.all, "all", false, "select all accounts except bots and those that SSO has created")
+	cmd.Flags().BoolVar(&f.all, "all", false, "select all accounts except bots and those that SSO has created, unless they are moving")
 	cmd.Flags().BoolVar(&f.apply, "apply", false, "make the changes")
 	cmd.Flags().StringVar(&f.Prefix, "prefix", "", "the provider's prefix in auth.issuers, if there are several")
 	cmd.PreRunE = func(_ *cobra.Command, names []string) error {
@@ -81,6 +89,7 @@ func (a *app) linkCommand(f *linkFlags, cmd *cobra.Command) *cobra.Command {
 		return nil
 	}
 	return a.WithClient(cmd, func(ctx context.Context, c *adminclient.Client, names []string) error {
+		f.Move = cmd.Flags().Changed("from")
 		targets, err := f.targets(ctx, c, names)
 		if err != nil {
 			return err
@@ -116,7 +125,7 @@ func (f *linkFlags) targets(ctx context.Context, c *adminclient.Client, names []
 		}
 	}
 	for _, name := range names {
-		targets = append(targets, account.LinkTarget{User: chat.UserID(strings.ToLower(name)), To: strings.TrimSpace(f.to)})
+		targets = append(targets, account.LinkTarget{User: accountNamed(name), To: strings.TrimSpace(f.to)})
 	}
 	var list admin.UsersAnswer
 	if f.all {
@@ -124,11 +133,40 @@ func (f *linkFlags) targets(ctx context.Context, c *adminclient.Client, names []
 	}
 	slices.SortFunc(list.Users, func(a, b admin.UserAnswer) int { return cmp.Compare(a.User, b.User) })
 	for _, u := range list.Users {
-		if user.ValidName(u.User) && u.Kind != "bot" && !u.Deleted {
+		if f.selects(&u) {
 			targets = append(targets, account.LinkTarget{User: u.User})
 		}
 	}
+	if err == nil && len(targets) == 0 && f.Move {
+		err = fmt.Errorf("no account signs in with the prefix %q: give --from the prefix of the former provider in auth.issuers", f.from)
+	}
 	return targets, err
+}
+
+// selects reports whether --all includes an account.
+func (f *linkFlags) selects(u *admin.UserAnswer) bool {
+	link := cmp.Or(u.SSOLink, new(account.LinkStatus))
+	switch {
+	case u.Kind == "bot", u.Deleted:
+		return false
+	case !f.Move:
+		return user.ValidName(u.User) || link.Identity != "" || u.AwaitsSSO
+	}
+	isFrom := func(identity chat.UserID) bool {
+		return identity != "" && strings.TrimSuffix(string(user.ProviderPrefix(identity)), ":") == strings.TrimSuffix(f.from, ":")
+	}
+	if link.Identity != "" {
+		return isFrom(link.Identity) || isFrom(link.Former)
+	}
+	return u.Kind == "token" && isFrom(u.User) && !u.Disabled // duplicates are disabled
+}
+
+// accountNamed returns the account that an operator means. Only the IDs that a provider has given are case-sensitive.
+func accountNamed(name string) chat.UserID {
+	if lower := strings.ToLower(name); user.ValidName(lower) {
+		return chat.UserID(lower)
+	}
+	return chat.UserID(name)
 }
 
 // linkHeading matches the usual headings of the second column. Any other first row is reported like an account.
@@ -158,17 +196,17 @@ func parseLinkTargets(file []byte) (targets []account.LinkTarget, err error) {
 		if swapped {
 			slices.Reverse(cells)
 		}
-		name := strings.ToLower(strings.TrimPrefix(cells[0], "@"))
-		if !user.ValidName(name) {
+		name := accountNamed(strings.TrimPrefix(cells[0], "@"))
+		if isIdentity := user.ProviderPrefix(name) != "" && chat.ValidUserID(string(name)); !user.ValidName(name) && !isIdentity {
 			return nil, fmt.Errorf("line %d: %.120q is not a username: use a name from chatnode user list", number, cells[0])
 		}
-		for _, value := range []string{name, strings.ToLower(cells[1])} {
+		for _, value := range []string{string(name), strings.ToLower(cells[1])} {
 			if earlier := lineOf[value]; earlier != 0 {
 				return nil, fmt.Errorf("line %d: %.120q is also on line %d; list each person once", number, value, earlier)
 			}
 			lineOf[value] = number
 		}
-		targets = append(targets, account.LinkTarget{User: chat.UserID(name), To: cells[1]})
+		targets = append(targets, account.LinkTarget{User: name, To: cells[1]})
 	}
 	if len(targets) == 0 {
 		return nil, errors.New("the file lists no accounts: write one line for each, such as ann,ann@example.org")

@@ -116,6 +116,9 @@ func (a *app) credentialCommand(cmd *cobra.Command, path string, req *admin.User
 		if got.Admin && path == adminclient.UsersPath {
 			fmt.Fprintf(a.Stderr, "%s is an administrator\n", got.User)
 		}
+		if got.Warning != "" {
+			fmt.Fprintln(a.Stderr, "warning:", cli.OneLine(got.Warning))
+		}
 		a.warnTicketsKept(&got)
 		if len(got.Unverified) > 0 {
 			fmt.Fprintf(a.Stderr, "chatnode: with the new password, these addresses receive no notices or password links until %s verifies them again: %s\n",
@@ -190,7 +193,7 @@ display names and email addresses.`,
 		Args: cobra.ArbitraryArgs,
 	}
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print the result as JSON")
-	cmd.Flags().StringVar(&search.filter, "filter", "", "list only these accounts: active, disabled, deleted, admins, bots or guests")
+	cmd.Flags().StringVar(&search.filter, "filter", "", "list only these accounts: active, disabled, deleted, admins, bots, guests, or unlinked (waiting for SSO)")
 	cmd.Flags().UintVar(&search.limit, "limit", 0, "maximum number of users to list (0 = unlimited)")
 	twoFactor := cmd.Flags().Bool("two-factor", false, "add a column that shows who has a second factor")
 	return a.WithClient(cmd, func(ctx context.Context, c *adminclient.Client, args []string) error {
@@ -292,11 +295,16 @@ With --link, print a password reset link instead. Anyone who opens the link can
 choose the new password. The link replaces earlier links. The current password
 and sessions stay valid until it is used.
 
-The user's second factors remain; see "chatnode user reset-two-factor".`,
+The user's second factors remain; see "chatnode user reset-two-factor".
+
+A user of single sign-on needs no password. One that you set anyway ends when
+their identity provider rejects them, unless you add --sso-exception.`,
 		Example: "  chatnode user reset bob --link",
 		Args:    cobra.ExactArgs(1),
 	}
-	return a.credentialCommand(cmd, adminclient.UsersPath+"/reset", &admin.UserRequest{})
+	var req admin.UserRequest
+	cmd.Flags().BoolVar(&req.SSOException, "sso-exception", false, "keep the password after the identity provider removes the user, as for an emergency account")
+	return a.credentialCommand(cmd, adminclient.UsersPath+"/reset", &req)
 }
 
 func (a *app) userInviteCommand() *cobra.Command {
