@@ -63,8 +63,10 @@ func (c Config) validIssuers() error {
 // IssuerWarnings returns the problems in auth.issuers that do not prevent a node from starting.
 func (c Config) IssuerWarnings() (all []error) {
 	for at := range c.Auth.Issuers {
-		if err := c.Auth.Issuers[at].Guests().Ambiguity(); err != nil {
-			all = append(all, fmt.Errorf("auth.issuers[%d] rejects new users and bearer tokens that match only part of a value, because %w", at, err))
+		i := &c.Auth.Issuers[at]
+		_, aboutAdmins := issuer.GroupNames(i.AdminGroups)
+		for _, warning := range append(i.Warnings(), aboutAdmins...) {
+			all = append(all, fmt.Errorf("auth.issuers[%d].%w", at, warning))
 		}
 	}
 	return all

@@ -11,123 +11,215 @@ import (
 	"github.com/chatnode/chatnode/auth/oidc"
 )
 
-// A condition that silently never matches can make every contractor a member. The parser therefore rejects patterns and
-// operators. It accepts a value that may be either a name or a list, and [Guests.Match] reports the users for whom that matters.
+// A list item of `require`, `guest_claims` or `admin_groups` has two readings, and released configurations rely on both. The literal
+// reading (release 0.7.0) takes every character as part of the name. The trimmed reading (release 0.8.0) removes the spaces and quotes
+// around it, and does not exist for a value that looks like a pattern or like several conditions.
+//
+// Either reading makes a user a guest. The settings that grant access use only one, the trimmed reading if it exists, so that nobody
+// gains access by creating a group with the other name. No value is ever a pattern or a list. A condition that silently never matches can
+// make every contractor a member, so the operator is warned about each item that may not mean what it seems to.
 
 const quotes = `"'“”„‘’`
 
 var (
 	claimName  = regexp.MustCompile(`^[^\pZ\pC,;!~<>*\[\]` + quotes + `]+$`)
 	ldapName   = regexp.MustCompile(`(?i)^(cn|ou|uid)=[^,=*;|]+(, ?(cn|ou|o|dc|c|l|st)=[^,=*;|]+)*$`)
+	ldapEscape = regexp.MustCompile(`\\.`)
 	notLiteral = regexp.MustCompile(`^[=~]|\*|[,;\s][^\s=]+\s*=`) // a pattern or a second condition
-	separator  = regexp.MustCompile(`[,;]|^\[|\]$|\|+`)
+	separator  = regexp.MustCompile(`[,;|]|^\[|\]$`)
 	quotedItem = regexp.MustCompile(`["“”„]|['‘’]\s*[,;|]`) // within quotes, the sign of a list of quoted values
 )
 
-// parseConditions parses a list of CLAIM=VALUE strings. It also returns the parts of the values that look like lists.
-func parseConditions(setting string, list []string) (all, parts map[string][]string, _ error) {
-	all = make(map[string][]string)
-	parts = make(map[string][]string)
+// Why an item has no trimmed reading, or may have been meant as something other than one name.
+var (
+	errNotOneName = errors.New("looks like a pattern or a list")
+	errSplitLDAP  = errors.New("looks like a part of an LDAP name that was split at its commas")
+)
+
+// claimValue is one reading of a CLAIM=VALUE string.
+type claimValue struct{ claim, value string }
+
+// String returns the spelling that has only one reading, because no provider has quotes in the name of a claim.
+func (v claimValue) String() string { return `"` + v.claim + `"=` + quote(v.value) }
+
+// condition is a list item of `require` or `guest_claims`.
+type condition struct {
+	item    string
+	literal claimValue
+	trimmed claimValue // equal to literal if err is set
+	err     error      // why there is no trimmed reading
+}
+
+// parseConditions parses a list that [ParsePairs] accepts.
+func parseConditions(list []string) (all []condition) {
 	previous := ""
 	for _, item := range list {
-		pair := item
-		if inner, quoted := unquote(item); quoted && !strings.ContainsAny(inner, quotes) {
-			pair = inner
+		c := condition{item: item}
+		c.literal.claim, c.literal.value, _ = strings.Cut(item, "=")
+		claim, text := splitItem(item)
+		c.trimmed, c.err = trimCondition(claim, text)
+		if ldapName.MatchString(previous + "," + claim + "=" + text) {
+			c.err = errSplitLDAP
 		}
-		name, text, _ := strings.Cut(pair, "=")
-		name, quoted := unquote(name)
-		if name == "" || !quoted && !claimName.MatchString(name) || text == "" {
-			return nil, nil, fmt.Errorf("%s: %q must have the form NAME=VALUE; repeat the name for each value, as in [groups=a, groups=b]", setting, item)
+		if c.err != nil {
+			c.trimmed = c.literal
 		}
-		value, err := parseValue(text)
-		if ldapName.MatchString(previous + "," + pair) {
-			err = errSplitLDAP
-		}
-		if err != nil {
-			return nil, nil, fmt.Errorf("%s: %q %w", setting, item, err)
-		}
-		previous = value
-		all[name] = append(all[name], value)
-		if items := listParts(text); len(items) > 0 {
-			parts[name] = append(parts[name], items...)
-		}
-		// Providers send these in lowercase. Other values may identify another group or user in another case.
-		if lower := strings.ToLower(value); lower != value && (slices.Contains([]string{"hd", "tid", "email"}, name) || lower == "true" || lower == "false") {
-			all[name] = append(all[name], lower)
-		}
+		previous = c.trimmed.value
+		all = append(all, c)
 	}
-	return all, parts, nil
+	return all
 }
 
-// listParts returns every item that a value could have as a list. Any of its separators may also belong to a name.
-func listParts(text string) (parts []string) {
+// splitItem returns the two sides of a list item, which may be in quotes as a whole.
+func splitItem(item string) (claim, text string) {
+	if inner, quoted := unquote(item); quoted && !strings.ContainsAny(inner, quotes) {
+		item = inner
+	}
+	claim, text, _ = strings.Cut(item, "=")
+	return claim, text
+}
+
+func trimCondition(claim, text string) (claimValue, error) {
+	claim, claimQuoted := unquote(claim)
+	value, valueQuoted := unquote(text)
+	switch {
+	case claim == "" || !claimQuoted && !claimName.MatchString(claim):
+		return claimValue{}, errNotOneName
+	case claimQuoted && valueQuoted && value != "": // see [claimValue.String]
+		return claimValue{claim, value}, nil
+	}
+	value, err := trimValue(text)
+	return claimValue{claim, value}, err
+}
+
+// hasTwoReadings reports whether each reading can match another group. The literal one matches nobody if its claim has spaces or quotes
+// around it.
+func (c condition) hasTwoReadings() bool {
+	return c.literal.claim == c.trimmed.claim && c.literal.value != c.trimmed.value
+}
+
+// doubt returns an error if the item may have been meant as something other than one name.
+func (c condition) doubt() error {
+	_, text := splitItem(c.item)
 	value, quoted := unquote(text)
-	if quoted || ldapName.MatchString(value) {
+	switch {
+	case errors.Is(c.err, errSplitLDAP):
+		return c.err
+	case ldapName.MatchString(ldapEscape.ReplaceAllString(value, "_")):
 		return nil
+	case !quoted && separator.MatchString(value):
+		return errNotOneName
 	}
-	starts := []int{0}
-	for _, sep := range append(separator.FindAllStringIndex(value, -1), []int{len(value), len(value)}) {
-		for _, start := range starts {
-			if part, _ := unquote(value[start:sep[0]]); part != "" && part != value {
-				parts = append(parts, part)
-			}
-		}
-		starts = append(starts, sep[1])
-	}
-	return parts
+	return c.err
 }
 
-// Guests holds the conditions of the setting `guest_claims`.
-type Guests struct {
-	oidc.AnyOf
-	parts oidc.AnyOf // of values such as "Sales, EMEA", which may be one name or two
-}
-
-var errAmbiguous = errors.New(`a value in guest_claims may be a name or a list: write a list item for each value, ` +
-	`or put a name in its own quotes, as in 'groups="Sales, EMEA"'`)
-
-// Ambiguity returns an error if a value may be a name or a list.
-func (g Guests) Ambiguity() error {
-	if len(g.parts) > 0 {
-		return errAmbiguous
+// lowercase returns the value as providers send it. Values of other claims may identify another group or user in another case.
+func (v claimValue) lowercase() string {
+	lower := strings.ToLower(v.value)
+	if slices.Contains([]string{"hd", "tid", "email"}, v.claim) || lower == "true" || lower == "false" {
+		return lower
 	}
-	return nil
+	return v.value
 }
 
-// Match is like [oidc.AnyOf.Match]. It also returns an error if the result depends on whether a value is a name or a list.
-func (g Guests) Match(c oidc.Claims) (bool, error) {
-	guest, err := g.AnyOf.Match(c)
-	if inPart, _ := g.parts.Match(c); inPart && !guest {
-		return false, errAmbiguous
-	}
-	return guest, err
-}
-
-var errSplitLDAP = errors.New(`is part of an LDAP name that was split at its commas: put the whole list item in quotes, as in ["…,OU=b"]`)
-
-// GroupNames parses a list of groups that grant access. An ambiguous item is taken literally, as in [Config.Required].
-func GroupNames(list []string) []string {
-	all := slices.Clone(list)
-	for i, item := range list {
-		if name, err := parseValue(item); err == nil {
-			all[i] = name
+// Guests returns the conditions of the setting `guest_claims`, which must be valid.
+func (c Config) Guests() oidc.AnyOf {
+	all := make(oidc.AnyOf)
+	for _, one := range parseConditions(c.GuestClaims) {
+		claim := one.trimmed.claim
+		all[claim] = append(all[claim], one.trimmed.value)
+		if one.hasTwoReadings() {
+			all[claim] = append(all[claim], one.literal.value)
 		}
 	}
 	return all
 }
 
-func parseValue(text string) (string, error) {
+// trimmedRequire returns the conditions of `require`, or nil if the whole list is taken literally because an item has no trimmed reading.
+func (c Config) trimmedRequire() []condition {
+	all := parseConditions(c.Require)
+	if slices.ContainsFunc(all, func(one condition) bool { return one.err != nil }) {
+		return nil
+	}
+	return all
+}
+
+// Required returns the conditions of the setting `require`, which must be valid.
+func (c Config) Required() oidc.Required {
+	conditions := c.trimmedRequire()
+	if conditions == nil {
+		literal, _ := ParsePairs("require", c.Require)
+		return literal
+	}
+	all := make(oidc.Required)
+	for _, one := range conditions {
+		v := one.trimmed
+		all[v.claim] = append(all[v.claim], v.value)
+		if lower := v.lowercase(); lower != v.value {
+			all[v.claim] = append(all[v.claim], lower)
+		}
+	}
+	return all
+}
+
+// Warnings describes the items of `guest_claims` and `require` that may not mean what they seem to. Each warning begins with the name of
+// its setting. A pattern or a list in `require` gets none, because it admits nobody, which the operator notices at once.
+func (c Config) Warnings() (all []error) {
+	warn := func(format string, args ...any) { all = append(all, fmt.Errorf(format, args...)) }
+	for _, one := range parseConditions(c.GuestClaims) {
+		switch doubt := one.doubt(); {
+		case errors.Is(doubt, errSplitLDAP):
+			warn(`guest_claims: %s %w, so that group's members are not guests: put the whole list item in quotes, as in ["groups=CN=a,OU=b"]`, one.item, doubt)
+		case doubt != nil:
+			warn("guest_claims: %s %w, but only this exact name makes a guest: write a list item for each group, or write %s if it is one name",
+				one.item, doubt, one.trimmed)
+		case one.hasTwoReadings():
+			warn("guest_claims: %s makes a guest of whoever has this name with or without the quotes or spaces around it: write either %s or %s",
+				one.item, one.trimmed, one.literal)
+		}
+	}
+	for _, one := range c.trimmedRequire() {
+		if one.hasTwoReadings() {
+			warn("require: %s admits only the name without the quotes or spaces around it: write %s, or %s if they belong to the name",
+				one.item, one.trimmed, one.literal)
+		}
+		if lower := one.trimmed.lowercase(); lower != one.trimmed.value {
+			warn("require: %s also admits the value %s: write it in lowercase", one.item, lower)
+		}
+	}
+	return all
+}
+
+// GroupNames parses the setting `admin_groups`, and warns about the items that have two readings.
+func GroupNames(list []string) (names []string, warnings []error) {
+	for _, item := range list {
+		name, err := trimValue(item)
+		if err != nil {
+			name = item
+		}
+		if name != item {
+			warnings = append(warnings, fmt.Errorf("admin_groups: %s matches only the name without the quotes or spaces around it: "+
+				"remove them, or rename the group if they belong to its name", item))
+		}
+		names = append(names, name)
+	}
+	return names, warnings
+}
+
+// trimValue returns the trimmed reading of a value.
+func trimValue(text string) (string, error) {
 	value, quoted := unquote(text)
 	switch {
 	case value == "":
-		return "", errors.New("has an empty value")
+		return "", errNotOneName
 	case quoted && !quotedItem.MatchString(value), ldapName.MatchString(value):
 	case quoted, strings.TrimLeft(value, quotes) != value, strings.Count(value, `"`)%2 == 1, notLiteral.MatchString(value):
-		return "", errors.New(`must have one value without wildcards: write a list item for each value, ` +
-			`or put a value that is meant literally in its own quotes, as in '"Sales, EMEA"' or 'groups="Sales, EMEA"'`)
+		return "", errNotOneName
 	}
 	return value, nil
 }
+
+func quote(value string) string { return `"` + value + `"` }
 
 // unquote removes surrounding spaces and invisible characters, and then one pair of quotes.
 func unquote(text string) (_ string, quoted bool) {

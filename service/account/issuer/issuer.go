@@ -49,22 +49,6 @@ func (c Config) String() string { return c.Issuer }
 // Claim returns the name of the claim that identifies a user.
 func (c Config) Claim() string { return cmp.Or(c.UserClaim, "sub") }
 
-// Required returns the conditions of the setting `require`, which must be valid. An ambiguous list is taken literally: released
-// configurations may rely on that, and a condition that never matches admits nobody.
-func (c Config) Required() oidc.Required {
-	required, _, err := parseConditions("require", c.Require)
-	if err != nil {
-		required, _ = ParsePairs("require", c.Require)
-	}
-	return required
-}
-
-// Guests returns the conditions of the setting `guest_claims`, which must be valid.
-func (c Config) Guests() Guests {
-	all, parts, _ := parseConditions("guest_claims", c.GuestClaims)
-	return Guests{AnyOf: all, parts: parts}
-}
-
 // ParsePairs parses a list of NAME=VALUE strings.
 func ParsePairs(setting string, list []string) (map[string][]string, error) {
 	all := make(map[string][]string)
@@ -120,7 +104,7 @@ func (c Config) Validate(env Environment) (errs []error) {
 	if _, err := ParsePairs("require", c.Require); err != nil {
 		errs = append(errs, err)
 	}
-	if _, _, err := parseConditions("guest_claims", c.GuestClaims); err != nil {
+	if _, err := ParsePairs("guest_claims", c.GuestClaims); err != nil {
 		errs = append(errs, err)
 	}
 	if err := c.validateKeys(env.Insecure); err != nil {
@@ -178,7 +162,7 @@ func New(c Config, deps Deps) (*auth.Issuer, error) {
 			return required.Admit(claims)
 		}
 	}
-	if guests := c.Guests(); len(guests.AnyOf) > 0 {
+	if guests := c.Guests(); len(guests) > 0 {
 		verifier.IsGuest = func(encoded []byte) (bool, error) {
 			var claims oidc.Claims
 			if err := json.Unmarshal(encoded, &claims); err != nil {

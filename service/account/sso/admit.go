@@ -110,7 +110,7 @@ func (s *Service) prepare(ctx context.Context, p *provider, u chat.UserID, claim
 			return err
 		}
 		guest = guest || confined
-		if doubt := errors.Join(undecided, incomplete); !guest && len(p.Guests.AnyOf) > 0 && doubt != nil {
+		if doubt := errors.Join(undecided, incomplete); !guest && len(p.Guests) > 0 && doubt != nil {
 			return fmt.Errorf("cannot tell whether guest_claims makes this new user a guest: %w", doubt)
 		}
 	}

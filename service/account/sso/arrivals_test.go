@@ -74,7 +74,7 @@ func TestGuestsInAnyOrder(t *testing.T) {
 	var idp *ssotest.Provider
 	for seed := range uint64(200) {
 		if seed%50 == 0 { // an office allows a burst of 200 sign-ins
-			o, idp = withProvider(t, func(p *sso.Provider) { p.Guests.AnyOf = map[string][]string{"groups": {"agency"}} })
+			o, idp = withProvider(t, func(p *sso.Provider) { p.Guests = map[string][]string{"groups": {"agency"}} })
 		}
 		r, a := rand.New(rand.NewPCG(seed, 0)), newArrival(o, idp, seed)
 		for range 7 {

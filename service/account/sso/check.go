@@ -268,7 +268,7 @@ func (s *Service) warnTokenless(p *provider) {
 // review revokes the rights and sessions that the identity provider's latest token claims for a user no longer justify. It acts only if the
 // claims are complete, and never grants rights.
 func (s *Service) review(ctx context.Context, p *provider, u chat.UserID, link user.Link, tokens oidc.Tokens) {
-	if len(p.Require)+len(p.AdminGroups)+len(p.Guests.AnyOf) == 0 {
+	if len(p.Require)+len(p.AdminGroups)+len(p.Guests) == 0 {
 		return
 	}
 	if tokens.ID == "" {
@@ -280,7 +280,8 @@ func (s *Service) review(ctx context.Context, p *provider, u chat.UserID, link u
 	if err == nil && !claims.HasAny(p.GroupsClaim, p.AdminGroups...) {
 		was, err = s.deps.Accounts.Identity(ctx, u)
 	}
-	if err == nil && (was.Admin || p.Require.Admit(claims) != nil || lacksAny(claims, p.Guests.AnyOf)) {
+	mayLoseAccess := was.Admin || p.Require.Admit(claims) != nil || lacksAny(claims, p.Guests)
+	if err == nil && mayLoseAccess {
 		claims, err = p.client.WithUserInfo(ctx, claims, tokens.Access)
 	}
 	if err != nil {

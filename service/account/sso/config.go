@@ -97,7 +97,7 @@ func (c Config) Validate(i issuer.Config, insecure bool) (errs []error) {
 // NewProvider returns the identity provider that a valid configuration describes. The client secret is reloaded when its file changes.
 func NewProvider(c Config, i issuer.Config, keys auth.Keys, deps issuer.Deps) (Provider, error) {
 	parameters, _ := issuer.ParsePairs("parameters", c.Parameters) // already validated
-	adminGroups := issuer.GroupNames(c.AdminGroups)
+	adminGroups, _ := issuer.GroupNames(c.AdminGroups)
 	required, checkEvery := i.Required(), checkEveryDefault
 	if i.Issuer == oidc.Apple {
 		checkEvery = checkEveryMax

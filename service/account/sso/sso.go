@@ -32,7 +32,6 @@ import (
 	"github.com/chatnode/chatnode/internal/obs"
 	"github.com/chatnode/chatnode/internal/ratelimit"
 	"github.com/chatnode/chatnode/service/account"
-	"github.com/chatnode/chatnode/service/account/issuer"
 )
 
 // Path is the prefix of the SSO routes. The provider ID follows it.
@@ -48,7 +47,7 @@ type Provider struct {
 	GroupsClaim string
 	AdminGroups []string
 	Require     oidc.Required
-	Guests      issuer.Guests
+	Guests      oidc.AnyOf
 	PublicURL   string // the origin of the web client; "" derives it from each request
 	CheckEvery  time.Duration
 
