@@ -10,8 +10,8 @@
 //     entries or by checking a proof.
 //   - X2: The last line holds the SHA-256 of all earlier lines, and is itself compared byte by byte. A truncated
 //     or modified file is rejected.
-//   - X3: An export never contains the text or salt of a deleted message, or any part of a deleted conversation.
-//     The copy in a report is a message of its own.
+//   - X3: An export never contains the text or salt of any version of a deleted or expired message, or any part
+//     of a deleted conversation. The copy in a report is a message of its own.
 //   - X4: Each line has exactly one valid encoding, so different JSON parsers cannot read it differently.
 //   - X5: Writing and verifying keep only one page or line in memory, plus the root of each conversation. For a
 //     private conversation they also keep the key logs (the signed records of devices and keys).

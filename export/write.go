@@ -11,6 +11,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/shard/router"
 )
@@ -171,6 +172,9 @@ func (w *writer) between(ctx context.Context, t Tree, after, last chat.Seq) erro
 			}
 			return chat.E(op, chat.Corrupt, "the stored data is inconsistent: conversation "+string(t.Conv)+" has fewer entries than its Merkle tree", nil)
 		}
+		if err := w.from.concealExpired(ctx, &page); err != nil {
+			return err
+		}
 		for i := range page.Entries {
 			if err := w.entry(ctx, t, &page.Entries[i]); err != nil {
 				return err
@@ -179,6 +183,25 @@ func (w *writer) between(ctx context.Context, t Tree, after, last chat.Seq) erro
 		}
 	}
 	return w.err
+}
+
+// concealExpired removes the content that retention has ended but that is still stored: expired reactions, and the later versions of
+// expired messages. The entries keep their hashes. It reads after the page, so a message that is erased there has no edit with a body.
+func (c *Cluster) concealExpired(ctx context.Context, page *reads.Page) error {
+	mayOutlive := func(e chat.Entry) bool { return rows.IsContent(&e) && e.Type != chat.Message && !e.Erased() }
+	if !slices.ContainsFunc(page.Entries, mayOutlive) {
+		return nil
+	}
+	remaining, err := router.Ask(ctx, c.Reader, reads.Query{Conv: page.Conv, User: reads.App, Mode: reads.Latest, Limit: 1})
+	if err != nil && chat.CodeOf(err) != chat.NotFound { // nothing remains of a conversation that was deleted during the export
+		return err
+	}
+	for i := range page.Entries {
+		if e := &page.Entries[i]; rows.IsContent(e) {
+			rows.Access{Intervals: remaining.Visible}.Conceal(e)
+		}
+	}
+	return nil
 }
 
 func (w *writer) entry(ctx context.Context, t Tree, e *chat.Entry) (err error) {

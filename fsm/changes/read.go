@@ -257,7 +257,7 @@ func (in *reader) conceal(prefix *rows.Prefix, items []Item) error {
 	}
 	app := row.Remaining(rows.FullAccess(), head.Newest.Seq)
 	for i := range items {
-		if e := &items[i].Entry; row.Deleted || e.Type == chat.Message || e.Type == chat.React || e.EditedMessage() != 0 {
+		if e := &items[i].Entry; row.Deleted || rows.IsContent(e) {
 			app.Conceal(e)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/chatnode/chatnode/export"
 	"github.com/chatnode/chatnode/internal/testkit/wait"
 	"github.com/chatnode/chatnode/node"
 )
@@ -100,6 +101,10 @@ func TestEveryConsumerShowsOnlyVisibleContent(t *testing.T) {
 			const log, current = "old text data file", "text data file"
 			toBob, toApp := state == "edited", state == "edited" || state == "before joining"
 			check("the change stream", c.plainRequest(t, appUser, "POST", "/v1/changes", `{"cursor":"`+stream.Cursor+`"}`), toApp, log)
+			if !toApp {
+				check("the stream of current messages", c.plainRequest(t, appUser, "POST", "/v1/changes", `{"current":true,"cursor":"`+stream.Cursor+`"}`), false, "")
+				check("the application's history", c.plainRequest(t, appUser, "GET", teaPath+"/entries?after=0&current=true", ""), false, "")
+			}
 			c.plainRequest(t, "bob", "POST", "/v1/conversations/d~bob~bob/messages", `{"to":"bob","forward":{"conv":"tea","seq":3}}`)
 			c.plainRequest(t, "bob", "PUT", teaPath+"/messages/5/follow", `{}`)
 			c.plainRequest(t, "bob", "POST", teaPath+"/messages/3/report", `{}`)
@@ -119,8 +124,16 @@ func TestEveryConsumerShowsOnlyVisibleContent(t *testing.T) {
 				check(path, c.plainRequest(t, "bob", "GET", path, ""), toBob, parts)
 			}
 			check("the report", statusAndBody(t, c.asOperator(t, "GET", "/v1/admin/reports", "", "")), toBob, current)
-			if state != "expired" { // an operator's export has an edit until the edit itself expires
-				check("the export", statusAndBody(t, c.asOperator(t, "GET", "/v1/admin/export?user=ann", "", "")), toApp, log)
+			exports := []string{"user=ann"}
+			if state != "conversation deleted" {
+				exports = append(exports, "conv=tea")
+			}
+			for _, query := range exports {
+				got := statusAndBody(t, c.asOperator(t, "GET", "/v1/admin/export?"+query, "", ""))
+				check("the export with "+query, got, toApp, log)
+				if _, err := export.Verify(strings.NewReader(strings.TrimPrefix(got, "200 "))); err != nil {
+					t.Errorf("the export with %s does not verify: %v", query, err)
+				}
 			}
 		})
 	}

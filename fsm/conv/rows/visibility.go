@@ -31,6 +31,12 @@ func (a Access) Conceal(e *chat.Entry) {
 	}
 }
 
+// IsContent reports whether an entry is a message, an edit of one, or a reaction. Retention ends these, whereas changes of members, settings
+// and keys stay in effect.
+func IsContent(e *chat.Entry) bool {
+	return e.Type == chat.Message || e.Type == chat.React || e.EditedMessage() != 0
+}
+
 // FullAccess returns the access of an owner who has been a member from the start.
 func FullAccess() Access { return Access{Role: chat.Owner, Intervals: []Interval{{From: 1}}} }
 
