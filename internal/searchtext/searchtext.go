@@ -22,8 +22,9 @@ var (
 )
 
 // Of returns the searchable text of a message. It begins with the body, which is followed by one line for each file name and caption, for
-// the title of the link preview, and for the decoded form of each URL that has percent escapes. The preview may be nil.
-func Of(body []byte, attachments []chat.Attachment, preview *chat.LinkPreview) []byte {
+// the title of the link preview, for each button's label, and for the decoded form of each URL that has percent escapes. The preview may
+// be nil. Encrypted messages have no buttons, so the SDKs, which search only those, pass none.
+func Of(body []byte, attachments []chat.Attachment, preview *chat.LinkPreview, buttons ...chat.Button) []byte {
 	text := slices.Clip(body) // appending must not modify the caller's memory
 	add := func(line string) {
 		if line != "" && len(text) > 0 {
@@ -37,6 +38,9 @@ func Of(body []byte, attachments []chat.Attachment, preview *chat.LinkPreview) [
 	}
 	if preview != nil {
 		add(preview.Title)
+	}
+	for _, b := range buttons {
+		add(b.Label)
 	}
 	if bytes.IndexByte(body, '%') >= 0 {
 		for _, address := range link.FindAll(body, -1) {

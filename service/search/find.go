@@ -385,7 +385,7 @@ func (s *searching) read(w *walk, from chat.Seq) error {
 // hit compares a message with the query, except for its time.
 func (s *searching) hit(w *walk, m *reads.Text) (chat.Hit, bool) {
 	details := m.Details()
-	searchable := searchtext.Of(m.Text, details.Attachments, details.Preview)
+	searchable := searchtext.Of(m.Text, details.Attachments, details.Preview, details.Buttons...)
 	s.messages -= len(searchable) / readBytes
 	marks, ok := s.Match(m.Sender, searchable, len(details.Attachments) > 0)
 	if !ok {

@@ -41,7 +41,7 @@ func (t term) part() byte { return byte(t >> (termBits - partBits)) }
 // appendPostings appends the postings of one message. The argument `entry` is the message's index within its block.
 func appendPostings(dst []posting, entry int, m *reads.Text, split *splitter) []posting {
 	details := m.Details()
-	text := searchtext.Of(m.Text, details.Attachments, details.Preview)
+	text := searchtext.Of(m.Text, details.Attachments, details.Preview, details.Buttons...)
 	words := split.Split(text)
 	dst = append(dst, postingOf(senderOf(m.Sender), entry, 0))
 	if len(details.Attachments) > 0 {

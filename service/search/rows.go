@@ -24,7 +24,7 @@ const segmentBlocks = 64
 // format is the version of the index's row format. The index is kept in the same kind of store as a Raft group, and saves this version in
 // the store's field for the Raft term. An index with another version is dropped and rebuilt, so also increase the version whenever the
 // tokenization or the searchable text changes.
-const format = 9
+const format = 10
 
 // current reports whether a Raft group's index has the current format.
 func current(s *store.GroupState) bool {

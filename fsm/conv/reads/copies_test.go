@@ -12,7 +12,6 @@ func TestSearchCoversEveryField(t *testing.T) {
 		copytest.Bookkeeping + " ContentType Target Thread ThreadOnly More OriginalTimeMS": "not words",
 		"Conv Seq TimeMS Sender Mentions Everyone":                                         "found with filters",
 		"Click Poll PollClosed": "the text has the label or the options",
-		"Buttons":               "controls, which are usually removed after use",
 		"Forward Webhook":       "they name an author",
 		"Data":                  "the server does not interpret it",
 	}, func(e *chat.Entry) any {

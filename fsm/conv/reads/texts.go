@@ -40,13 +40,14 @@ func textOf(e *rows.Stored) *Text {
 // Searchable returns the text that full-text search matches: Text, followed by file names and similar details. See [searchtext.Of].
 func (t *Text) Searchable() []byte {
 	content := t.Details()
-	return searchtext.Of(t.Text, content.Attachments, content.Preview)
+	return searchtext.Of(t.Text, content.Attachments, content.Preview, content.Buttons...)
 }
 
-// Details returns the message's metadata if it has attachments or a link preview.
+// Details returns the message's metadata if it has attachments, a link preview or buttons.
 func (t *Text) Details() chat.Structure {
 	hasDetails := func(metadata []byte) bool {
-		return bytes.Contains(metadata, []byte(`"attachments"`)) || bytes.Contains(metadata, []byte(`"preview"`))
+		return bytes.Contains(metadata, []byte(`"attachments"`)) || bytes.Contains(metadata, []byte(`"preview"`)) ||
+			bytes.Contains(metadata, []byte(`"buttons"`))
 	}
 	var content chat.Structure
 	if hasDetails(t.structure) || hasDetails(t.revision) { // parsing JSON is slow
