@@ -39,6 +39,8 @@ type ReportCase struct {
 	EditedText string `json:"edited_text,omitempty"`
 	// EditedData is the custom data of the message in the latest report, if it differs from the data in Message.
 	EditedData Data `json:"edited_data,omitempty"`
+	// EditedButtons are the buttons of the message in the latest report, if they differ from the buttons in Message.
+	EditedButtons []Button `json:"edited_buttons,omitempty"`
 
 	Reports    []CaseReport `json:"reports"`              // the latest report of each of the first [ReportersMax] reporters
 	Resolution *Resolution  `json:"resolution,omitempty"` // nil while the case is open

@@ -83,9 +83,23 @@ func reportOf(level fsm.Level, source wire.Source, src *reads.Source, reason str
 		report.Buttons = content.Buttons
 	}
 	if utf8.RuneCountInString(src.Text) > chat.ReportTextRunesMax {
-		report.Text, report.Truncated = string([]rune(src.Text)[:chat.ReportTextRunesMax]), true
+		report.Text, report.Truncated = shorten(src.Text, content.Poll), true
 	}
 	return report
+}
+
+// shorten cuts a text that is too long for a report. A poll loses the end of its question, so that a long one cannot hide the options.
+func shorten(text string, poll *chat.PollRules) string {
+	list := ""
+	if poll != nil {
+		question, _ := poll.Split(text)
+		list = text[len(question):]
+	}
+	kept := chat.ReportTextRunesMax - utf8.RuneCountInString(list)
+	if kept < 0 { // the before-send webhook has lengthened the options
+		kept, list = chat.ReportTextRunesMax, ""
+	}
+	return string([]rune(text)[:kept]) + list
 }
 
 func (r *Reports) admit(who *auth.Principal, source chat.ConvID, reason string) error {

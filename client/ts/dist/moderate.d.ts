@@ -1,5 +1,5 @@
 import type { Client } from "./client.js";
-import type { Ack, Attachment, Entry } from "./protocol.js";
+import type { Ack, Attachment, Button, Entry } from "./protocol.js";
 /** A user's complaint about a message, with a copy of that message. See {@link reportOf}. */
 export interface Report {
     /** The conversation of the reported message. */
@@ -44,6 +44,8 @@ export interface Report {
         name: string;
         username?: string;
     };
+    /** The message's buttons as the reporter saw them. */
+    buttons?: Button[];
     /** The reporter's explanation. */
     reason?: string;
 }

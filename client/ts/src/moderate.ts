@@ -1,7 +1,7 @@
 // Reporting a message, and deleting all messages of one user. These are functions instead of methods so that bundlers can omit them.
 import type { Client } from "./client.js";
 import { newID } from "./ids.js";
-import type { Ack, Attachment, Entry } from "./protocol.js";
+import type { Ack, Attachment, Button, Entry } from "./protocol.js";
 import { callRoute } from "./routes.js";
 
 /** A user's complaint about a message, with a copy of that message. See {@link reportOf}. */
@@ -34,6 +34,8 @@ export interface Report {
   forward?: { sender: string; time: number; conv?: string; seq?: number; title?: string };
   /** The names under which an incoming webhook posted the message. */
   webhook?: { name: string; username?: string };
+  /** The message's buttons as the reporter saw them. */
+  buttons?: Button[];
   /** The reporter's explanation. */
   reason?: string;
 }

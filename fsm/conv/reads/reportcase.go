@@ -142,7 +142,7 @@ func (in *reading) reportCase(s *storedCase) (c chat.ReportCase, bytes int, err 
 			c.Reports = append(c.Reports, chat.CaseReport{User: chat.UserID(e.Sender), TimeMS: e.TimeMS, Reason: report.Reason})
 			bytes += len(report.Reason)
 		}
-		report.Reason, c.EditedText, c.EditedData = "", "", ""
+		report.Reason, c.EditedText, c.EditedData, c.EditedButtons = "", "", "", nil
 		if c.Message == nil {
 			c.Message, bytes = &report, bytes+len(e.Text)
 		} else if report.Text != c.Message.Text {
@@ -151,6 +151,9 @@ func (in *reading) reportCase(s *storedCase) (c chat.ReportCase, bytes int, err 
 		if report.Data != c.Message.Data {
 			c.EditedData = report.Data
 		}
+		if !slices.Equal(report.Buttons, c.Message.Buttons) {
+			c.EditedButtons = report.Buttons
+		}
 	}
-	return c, bytes + len(c.EditedText) + len(c.EditedData), nil
+	return c, bytes + len(c.EditedText) + len(c.EditedData) + chat.ButtonsSize(c.EditedButtons), nil
 }

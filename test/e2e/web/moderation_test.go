@@ -77,6 +77,39 @@ func (p *person) review(name string) {
 	writer{person: p}.shots(name)
 }
 
+// A member puts spam on a button, and changes the label between two reports. The console and the CLI show both labels.
+func TestModeratorsSeeReportedButtons(t *testing.T) {
+	t.Parallel()
+	browser, tm := chromium(t), startTeam(t)
+	n := tm.Nodes[0]
+	buttons := func(label string) []chat.Button { return []chat.Button{{Label: label, Value: "v"}} }
+	sent, err := tm.owner.Send(t.Context(), client.Message{Conv: "design", Text: "Hello", Buttons: buttons("Cheap watches")})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := tm.owner.Report(t.Context(), "design", sent.Seq, ""); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := tm.owner.EditMessage(t.Context(), "design", sent.Seq, client.Revision{Text: "Hello", Buttons: buttons("Cheap pills")}); err != nil {
+		t.Fatal(err)
+	}
+	if err := tm.owner.Report(t.Context(), "design", sent.Seq, ""); err != nil {
+		t.Fatal(err)
+	}
+
+	ops := open(browser, t, n.URL()+"/console/reports", laptop())
+	call[bool](ops, "press", ".btn", "Use a token")
+	call[bool](ops, "fill", "#token", tm.AdminToken(t))
+	call[bool](ops, "press", ".btn.main", "Open the console")
+	out := tm.cli(t, n, "reports")
+	for _, label := range []string{"Cheap watches", "Cheap pills"} {
+		call[string](ops, "says", ".report", label)
+		if !strings.Contains(out, label) {
+			t.Errorf("chatnode reports omits %q:\n%s", label, out)
+		}
+	}
+}
+
 // TestTeamStory follows a new user and a spammer through default channels, the directory, a report and a ban. The leader of the channel's
 // Raft group is killed between the report and the ban.
 func TestTeamStory(t *testing.T) {

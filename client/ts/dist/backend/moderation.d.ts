@@ -1,5 +1,5 @@
 import type { InviteLink, Restriction } from "../moderation.js";
-import type { Attachment } from "../protocol.js";
+import type { Attachment, Button } from "../protocol.js";
 import { type Requester } from "./request.js";
 /** What a moderator can do to resolve a report. `dismiss` cannot be combined with other actions. */
 export type ReportAction = "dismiss" | "revoke_link" | "ban" | "delete_message" | "delete_all" | "disable_account";
@@ -24,11 +24,14 @@ export interface ReportCase {
         content_type?: string;
         truncated?: boolean;
         attachments?: Attachment[];
+        buttons?: Button[];
     };
     /** The text of the message in the latest report, if it differs. */
     edited_text?: string;
     /** The custom data of the message in the latest report, if it differs. */
     edited_data?: Record<string, unknown>;
+    /** The buttons of the message in the latest report, if they differ from those in `message`. */
+    edited_buttons?: Button[];
     /** The latest report of each of the first 20 reporters. */
     reports: {
         user: string;

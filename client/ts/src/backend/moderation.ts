@@ -1,6 +1,6 @@
 import { newID } from "../ids.js";
 import type { InviteLink, Restriction } from "../moderation.js";
-import type { Attachment } from "../protocol.js";
+import type { Attachment, Button } from "../protocol.js";
 import { path, type Requester } from "./request.js";
 
 /** What a moderator can do to resolve a report. `dismiss` cannot be combined with other actions. */
@@ -21,11 +21,13 @@ export interface ReportCase {
   /** The number of users who reported the message. */
   count: number;
   /** The copy of the message in the earliest report, with all fields of a `Report` but the reason. It is absent if all reports have been deleted. */
-  message?: { time: number; text: string; content_type?: string; truncated?: boolean; attachments?: Attachment[] };
+  message?: { time: number; text: string; content_type?: string; truncated?: boolean; attachments?: Attachment[]; buttons?: Button[] };
   /** The text of the message in the latest report, if it differs. */
   edited_text?: string;
   /** The custom data of the message in the latest report, if it differs. */
   edited_data?: Record<string, unknown>;
+  /** The buttons of the message in the latest report, if they differ from those in `message`. */
+  edited_buttons?: Button[];
   /** The latest report of each of the first 20 reporters. */
   reports: { user: string; time: number; reason?: string }[];
   /** How the case was resolved. It is absent while the case is open. */

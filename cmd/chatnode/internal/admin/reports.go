@@ -74,6 +74,9 @@ func (a *app) printCase(c *chat.ReportCase, asJSON bool) error {
 		for _, file := range m.Attachments {
 			add("attachment", file.Name)
 		}
+		for _, b := range m.Buttons {
+			add("button", b.Label)
+		}
 		add("data", string(m.Data))
 		if m.Preview != nil {
 			add("link preview", m.Preview.Title+" "+m.Preview.Text)
@@ -87,6 +90,9 @@ func (a *app) printCase(c *chat.ReportCase, asJSON bool) error {
 	}
 	add("edited to", c.EditedText)
 	add("data edited to", string(c.EditedData))
+	for _, b := range c.EditedButtons {
+		add("button edited to", b.Label)
+	}
 	for _, r := range c.Reports {
 		lines = append(lines, fmt.Sprintf("reported by %s at %s: %s", r.User, at(r.TimeMS), cli.OneLine(cli.OrDash(r.Reason))))
 	}

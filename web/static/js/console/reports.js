@@ -66,8 +66,9 @@ function Case({ report, call, onDismiss, onAct }) {
   const { conv, title, seq, sender, count: total, message, edited_text: edited, edited_data: editedData, reports, resolution } = report;
   const conversation = title ? html`<bdi title=${conv}>${title}</bdi>` : ltr(conv);
   const files = message?.attachments?.map(({ name }) => name) ?? [];
-  const { webhook, preview, data } = /** @type {Partial<import("../../sdk/moderate.js").Report>} */ (message ?? {});
+  const { webhook, preview, data, buttons } = /** @type {Partial<import("../../sdk/moderate.js").Report>} */ (message ?? {});
   const quote = (text) => text && html`<blockquote dir="auto">${text}</blockquote>`;
+  const labels = (list) => list?.map(({ label }) => quote(`[${label}]`));
   const tag = (user) => html`<${GuestTag} call=${call} user=${user} />`;
   const reporter = ({ user, time, reason = "" }) => html`<li key=${user}><bdi>${user}</bdi>${tag(user)} <span class="soft">${dateAndMinuteOf(time)}</span>
     ${reason && html`<p dir="auto">${reason}</p>`}</li>`;
@@ -78,9 +79,10 @@ function Case({ report, call, onDismiss, onAct }) {
     ${message
       ? html`<blockquote dir="auto">${message.text}${message.truncated && "…"}</blockquote>`
       : html`<p class="soft">${t("consoleReports.copyDeleted")}</p>`}
-    ${quote(webhook?.username)}${quote(preview?.title)}${quote(preview?.text)}${quote(JSON.stringify(data))}
+    ${labels(buttons)}${quote(webhook?.username)}${quote(preview?.title)}${quote(preview?.text)}${quote(JSON.stringify(data))}
     ${files.length > 0 && html`<p class="soft">${t("consoleReports.attachments", { names: shortList(files) })}</p>`}
-    ${(edited || editedData) && html`<p class="soft">${t("consoleReports.edited")}</p>${quote(edited)}${quote(JSON.stringify(editedData))}`}
+    ${(edited || editedData || report.edited_buttons) &&
+      html`<p class="soft">${t("consoleReports.edited")}</p>${quote(edited)}${labels(report.edited_buttons)}${quote(JSON.stringify(editedData))}`}
     <h3>${t("consoleReports.reportedBy", { count: total })}</h3><ul>${reports.map(reporter)}</ul>
     ${resolution
       ? html`<p>${resolution.actions.map((name) => html`<small class="tag">${actions[name]?.[1] ?? name}</small> `)}
