@@ -20,7 +20,7 @@ type Structure struct {
 	Data      Data `json:"data"`      // the application's custom data
 	More      bool `json:"more"`      // the message is being streamed, so further edits will follow
 	Streamed  bool `json:"streamed"`  // this edit continues or finishes a streamed message, so clients do not label the message as edited
-	Rewritten bool `json:"rewritten"` // the before-send webhook replaced the author's text
+	Rewritten bool `json:"rewritten"` // the before-send webhook replaced the author's text or the label of a button
 
 	Buttons    []Button   `json:"buttons,omitzero"`      // in an edit, they replace the message's buttons unless they are nil
 	Click      string     `json:"click,omitempty"`       // the value of the button that this reply has clicked

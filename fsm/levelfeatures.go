@@ -210,6 +210,7 @@ var levelFeatures = map[Level][]FeatureArea{
 			"moving accounts to another identity provider",
 			"a password from `chatnode user reset` ends when the identity provider rejects its user",
 		}},
+		{"Integrations", []string{"retries of messages whose [labels](../guides/before-send-webhook.md#buttons-and-polls) a webhook rewrites differently each time"}},
 	},
 }
 

@@ -44,6 +44,7 @@ func (m *Machine) append(v *AppendView) (fsm.Result, error) {
 			was, resealed := rows.StructureOf(e), chat.IsPrivate(h.ID)                   // no two sealings of a text are alike
 			v.thread, v.Preview = was.Thread, was.Preview                                // the preview may be ready for one attempt and not for another
 			sameText := string(e.Text) == string(v.Text) || was.Rewritten || v.Rewritten // the before-send webhook may respond differently each time
+			v.Controls.Buttons = m.retriedButtons(v.Controls.Buttons, v.Rewritten, &was)
 			v.Rewritten = was.Rewritten
 			return e.Type == chat.Message && e.Target == v.Target && (e.Erased() || resealed || v.repeatsForward(was.Forward) ||
 				sameText && string(e.ContentType) == string(v.ContentType) && string(e.Title) == string(v.structure()))

@@ -83,6 +83,19 @@ func (m *Machine) checkClick(h *hot, msg *target, v *AppendView) (fsm.Result, er
 	return fsm.Refuse(chat.Invalid, "the message has no button with this value and label; read its current buttons").WithReason(chat.ReasonButtonGone), nil
 }
 
+// retriedButtons returns the buttons of a retry as they are compared with those of the stored entry. The before-send webhook may rewrite
+// labels differently each time, so only the values and styles count if it has rewritten either attempt.
+func (m *Machine) retriedButtons(buttons []chat.Button, rewritten bool, was *chat.Structure) []chat.Button {
+	if m.tx.Level < fsm.Level9 || buttons == nil {
+		return buttons
+	}
+	sameChoice := func(a, b chat.Button) bool { return a.Value == b.Value && a.Style == b.Style }
+	if (rewritten || was.Rewritten) && slices.EqualFunc(buttons, was.Buttons, sameChoice) {
+		return was.Buttons
+	}
+	return buttons
+}
+
 // pollOf returns the rules of a poll, or nil for another message. Most messages need no parsing.
 func pollOf(e *rows.View) *chat.PollRules {
 	if !bytes.Contains(e.Title, []byte(`"poll":{`)) {

@@ -45,7 +45,7 @@ func parseVerdict(body []byte, m *writes.Candidate) (v writes.Verdict, err error
 		return writes.Verdict{Rejected: true, Reason: "This message cannot be forwarded.", BuiltIn: true}, nil
 	case text == "" && len(m.Attachments) == 0:
 		return v, fmt.Errorf("%w: it rewrote a message to an empty text; reject the message instead", errUnusable)
-	case utf8.RuneCountInString(text) > chat.TextRunesMax:
+	case utf8.RuneCountInString(text) > chat.TextRunesMax && !m.Labels: // only the labels are stored
 		return v, fmt.Errorf("%w: it rewrote a message to a text that exceeds the limit of 99,999 characters", errUnusable)
 	default:
 		return writes.Verdict{Rewritten: true, Text: text}, nil

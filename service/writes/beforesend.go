@@ -43,6 +43,11 @@ type Candidate struct {
 	// These requests have the type "send", because released endpoints may ignore or fail on a type that they do not know.
 	Reaction bool `json:"reaction,omitempty"` // Text is a reaction to the message Target
 	Probe    bool `json:"probe,omitempty"`    // the request only tests whether the endpoint works
+
+	Labels bool `json:"labels,omitempty"` // the second request about a message with buttons, whose Text ends with their labels
+
+	clientID    chat.ClientID
+	pollOptions int
 }
 
 // Verdict is the application's decision about a [Candidate]. The zero value allows the message unchanged.
@@ -71,7 +76,7 @@ type PendingVerdict struct {
 	candidate *Candidate
 
 	finished chan struct{}
-	verdict  Verdict
+	decision decision
 	err      error
 }
 
@@ -103,6 +108,7 @@ func (m *Outgoing) candidate() *Candidate {
 	c := &Candidate{
 		Type: "send", Conv: a.Conv, User: a.Sender, Device: a.Device, ID: a.ClientID.String(), Target: a.Target,
 		Mentions: a.Mentions, Everyone: a.Everyone, More: a.More, Forward: a.Forward, Encrypted: chat.IsPrivate(a.Conv), Reaction: m.reaction,
+		clientID: a.ClientID, pollOptions: a.Controls.Poll.Count,
 	}
 	if m.edit && !m.reaction {
 		c.Type = "edit"
@@ -130,18 +136,18 @@ func (s *Sender) EarlyVerdict(m *Outgoing) *PendingVerdict {
 
 // Run calls the webhook and waits for its decision. Call it exactly once.
 func (p *PendingVerdict) Run(ctx context.Context) {
-	p.verdict, p.err = p.webhook.Check(ctx, p.candidate)
+	p.decision, p.err = decide(ctx, p.webhook, p.candidate)
 	close(p.finished)
 }
 
 // applyVerdict waits for the webhook's decision, and changes the message accordingly.
 func (s *Sender) applyVerdict(ctx context.Context, m *Outgoing) (err error) {
-	var v Verdict
+	var v decision
 	if m.early != nil {
 		<-m.early.finished // the call has its own timeout, and is canceled when the session ends
-		v, err = m.early.verdict, m.early.err
+		v, err = m.early.decision, m.early.err
 	} else {
-		v, err = s.beforeSend.Check(ctx, m.candidate())
+		v, err = decide(ctx, s.beforeSend, m.candidate())
 	}
 	switch {
 	case err != nil:
@@ -152,6 +158,9 @@ func (s *Sender) applyVerdict(ctx context.Context, m *Outgoing) (err error) {
 		m.done = func(r fsm.Result, err error) { done(v.Explain(r), err) }
 	case v.Rewritten && m.cmd.Controls.Click == "": // the text of a click must remain the label of its button
 		m.cmd.Text, m.cmd.Rewritten = v.Text, true
+	}
+	if v.buttons != nil {
+		m.cmd.Controls.Buttons, m.cmd.Rewritten = v.buttons, true
 	}
 	return nil
 }

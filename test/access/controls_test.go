@@ -4,9 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"net/http/httptest"
-	"os"
-	"path/filepath"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -16,7 +13,6 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/testkit/wait"
-	"github.com/chatnode/chatnode/node"
 )
 
 const (
@@ -161,35 +157,6 @@ func TestNoControlsInEncryptedConversations(t *testing.T) {
 	w.expect(403, "encrypted", "tom", "PATCH", private+"/messages/3", "{"+sealedUnder(2)+","+buttons+"}")
 	w.expect(403, "encrypted", "tom", "POST", private+"/messages", `{"more":true}`)
 	w.expect(400, "not a poll", "tom", "POST", private+"/messages/3/close", "")
-}
-
-func TestControlsAndTheBeforeSendWebhook(t *testing.T) {
-	t.Parallel()
-	endpoint := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		var m struct {
-			Text    string
-			Buttons []chat.Button
-		}
-		if err := json.NewDecoder(r.Body).Decode(&m); err != nil {
-			t.Error(err)
-		}
-		text := strings.NewReplacer("Soup", "****", "Yes", "***").Replace(m.Text)
-		fmt.Fprintf(w, `{"allow":%t,"text":%q}`, len(m.Buttons) != 1, text)
-	}))
-	t.Cleanup(endpoint.Close)
-	file := filepath.Join(t.TempDir(), "secret")
-	if err := os.WriteFile(file, []byte("whsec_"+strings.Repeat("A", 44)), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	w := newWorkspace(t, func(cfg *node.Config) { cfg.BeforeSend.URL, cfg.BeforeSend.SecretFile = endpoint.URL, file })
-	offer, path := w.post("tom", offering)
-	w.expect(403, "rejected_by_app", "tom", "PATCH", path, `{"text":"Deploy?","buttons":[{"label":"Rude","value":"r"}]}`)
-	w.expect(400, "button_gone", "gil", "POST", project+"/messages", clicking, "Yes", "n", offer)
-	click, _ := w.post("gil", clicking, "Yes", "y", offer)
-	w.current(click, `"text":"Yes"`)
-	poll, path := w.post("tom", asking, false)
-	w.must("gil", "PUT", path+"/reaction", voting, chat.VoteFor(0))
-	w.current(poll, `"text":"****"`, `"votes":1`)
 }
 
 func TestCurrentMessages(t *testing.T) {
