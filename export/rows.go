@@ -69,8 +69,15 @@ func (c *Cluster) account(ctx context.Context, u chat.UserID, to *userData) erro
 		}
 		to.add("session", session)
 	}
-	if l := known.Linked; l.SinceMS != 0 {
-		to.add("sso_link", object{"identity": l.Identity, "awaits": l.Awaits, "since_ms": l.SinceMS})
+	if l := known.Linked; l.Identity != "" && l.SinceMS != 0 {
+		link := object{"identity": l.Identity, "awaits": "", "since_ms": l.SinceMS}
+		if l.Former != "" {
+			link["former"] = l.Former
+		}
+		to.add("sso_link", link)
+	}
+	if a := known.Approved(); a.SinceMS != 0 {
+		to.add("sso_link", object{"identity": a.Identity, "awaits": a.Address, "since_ms": a.SinceMS})
 	}
 	if !known.TwoFactor {
 		return nil

@@ -142,7 +142,7 @@ func (in *change) linkIdentity(c LinkIdentity) (fsm.Result, error) {
 	switch {
 	case err != nil || !in.known:
 		return noAccount(), err
-	case !in.linkable(from), c.Identity == in.User, len(c.Awaits) > 2*HandleBytesMax,
+	case !in.linkable(cmp.Or(from, in.Linked.Identity)), c.Identity == in.User, len(c.Awaits) > 2*HandleBytesMax,
 		c.Identity == "" && c.Awaits == "", c.Identity != "" && !chat.ValidUserID(string(c.Identity)):
 		return cannotBeLinked(), nil
 	case in.Linked.Identity != "" && in.Linked.Identity == c.Identity:

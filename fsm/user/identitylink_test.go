@@ -17,6 +17,10 @@ func TestIdentityLinkBytes(t *testing.T) {
 			SessionID: user.SessionID{User: "a", Device: "d", Epoch: 1}, Identity: "i", Awaits: "@", Replace: true,
 		},
 		"ca25060a0161120169": user.UnlinkIdentity{User: "a", Identity: "i"},
+		"e22b170a016112120a01401201691a01662001280232016d3803": user.SetApproval{
+			User: "a", Approval: user.Approval{Address: "@", Identity: "i", From: "f", Replace: true, SinceMS: 2, Missed: "m", Miss: user.MissConflict},
+		},
+		"ea2b050a01611001": user.SetExempt{User: "a", Exempt: true},
 	} {
 		b := fsm.Encode(nil, c)
 		if back, err := user.Decode(b); err != nil || hex.EncodeToString(b) != want || !reflect.DeepEqual(back, c) {
@@ -54,29 +58,64 @@ func TestLinkNeedsACurrentApprovalOrSignIn(t *testing.T) {
 	l.do(signIn, chat.Forbidden)
 }
 
+// An approval of feature level 8 is still there after the upgrade. An update of an approval must not bring back one that was withdrawn.
+func TestApprovalAfterTheUpgrade(t *testing.T) {
+	l := linkableAnn(t)
+	l.do(linkAnn("", "staff:a@b"), chat.OK)
+	l.do(fsm.RaiseLevel{To: fsm.Level9}, chat.OK)
+	known := l.account("ann")
+	missed := known.Approved()
+	missed.Missed, missed.Miss = "staff:1", user.MissUnverified
+	l.do(user.SetApproval{User: "ann", Approval: missed}, chat.OK)
+	if known = l.account("ann"); known.Approved() != missed || missed.Address != "staff:a@b" {
+		t.Errorf("the approval is %+v, want %+v", known.Approved(), missed)
+	}
+	l.do(user.SetApproval{User: "ann"}, chat.OK)
+	l.do(user.SetApproval{User: "ann", Approval: missed}, chat.Conflict)
+	l.do(linkAnn("staff:1", "staff:a@b"), chat.Conflict)
+	l.do(linkAnn("staff:1", "staff:1"), chat.Conflict)
+}
+
+// A restore goes back to each step of an account's history. The account must then have the link and the password of each later step.
 func TestRestoreRepeatsLinksAndTheirUndoing(t *testing.T) {
-	history := []fsm.Command{
-		linkAnn("staff:wrong", ""), user.UnlinkIdentity{User: "ann", Identity: "staff:wrong"}, user.ChangeAccount{User: "ann", Password: "second"},
-		linkAnn("staff:right", ""),
+	approve := func(identity, from chat.UserID) fsm.Command {
+		return user.SetApproval{User: "ann", Approval: user.Approval{Identity: identity, From: from}}
 	}
-	after := func(n int) *log {
-		l := linkableAnn(t)
-		for _, c := range history[:n] {
-			l.do(c, chat.OK)
+	unlink := func(identity chat.UserID) fsm.Command { return user.UnlinkIdentity{User: "ann", Identity: identity} }
+	released := []fsm.Command{
+		linkAnn("staff:wrong", ""), unlink("staff:wrong"), user.ChangeAccount{User: "ann", Password: "second"}, linkAnn("staff:right", ""),
+	}
+	moves := []fsm.Command{
+		approve("staff:typo", ""), approve("staff:1", ""), linkAnn("staff:1", "staff:1"), user.SetExempt{User: "ann", Exempt: true},
+		approve("corp:1", "staff:1"), linkAnn("corp:1", "corp:1"), approve("corp:2", "corp:1"), linkAnn("corp:2", "corp:2"),
+		unlink("corp:2"), unlink("staff:1"),
+	}
+	for level, history := range map[fsm.Level][]fsm.Command{fsm.Level8: released, fsm.Level9: moves} {
+		after := func(n int) *log {
+			l := linkableAnn(t)
+			l.do(fsm.RaiseLevel{To: level}, chat.OK)
+			for _, c := range history[:n] {
+				l.do(c, chat.OK)
+			}
+			return l
 		}
-		return l
-	}
-	for end := range len(history) + 1 {
-		for point := range end {
-			then, later := after(point), after(end)
-			c := user.Comparison{Then: then.rows.Clone(), Later: later.rows, ThenGroup: group, LaterGroup: group, Slots: new(shard.SlotSet)}
-			c.Slots.Add(shard.SlotOf("ann"))
-			c.Repeat = func(_ string, cmd fsm.Command) error { then.do(cmd, chat.OK); return nil }
-			err := c.Accounts()
-			got, want := then.account("ann"), later.account("ann")
-			if err != nil || got.Password != want.Password || got.Linked.Identity != want.Linked.Identity || got.Linked.Password != want.Linked.Password {
-				t.Errorf("restoring step %d of %d gives %+v (%v), want %+v", point, end, got, err, want)
+		for end := range len(history) + 1 {
+			for point := range end {
+				then, later := after(point), after(end)
+				c := user.Comparison{Then: then.rows.Clone(), Later: later.rows, ThenGroup: group, LaterGroup: group, Slots: new(shard.SlotSet)}
+				c.Slots.Add(shard.SlotOf("ann"))
+				c.Repeat = func(_ string, cmd fsm.Command) error { then.do(cmd, chat.OK); return nil }
+				err := c.Accounts()
+				got, want := then.account("ann"), later.account("ann")
+				revived := got.Exempt && !want.Exempt || got.Approval.Exists() && got.Approval.Identity != want.Approval.Identity
+				if err != nil || revived || waysIn(&got.Account) != waysIn(&want.Account) {
+					t.Errorf("level %d: restoring step %d of %d gives %+v (%v), want %+v", level, point, end, got, err, want)
+				}
 			}
 		}
 	}
+}
+
+func waysIn(a *user.Account) [4]string {
+	return [4]string{a.Password, a.Linked.Password, string(a.Linked.Identity), string(a.Linked.Former)}
 }

@@ -92,6 +92,9 @@ func (r *Roster) correctIdentity(ctx context.Context, a *user.Account, l *user.R
 	if err := r.checkRecord(ctx, l); err != nil {
 		return err
 	}
+	if err := r.reactivate(ctx, identity); err != nil {
+		return err
+	}
 	duplicate, err := r.s.checkIdentity(ctx, a.User, identity, approval.Replace)
 	if chat.CodeOf(err) == chat.Conflict { // storing the record would deprovision the account
 		if err := r.s.noteMiss(ctx, a, identity, user.MissConflict, err); err != nil {
@@ -111,6 +114,15 @@ func (r *Roster) correctIdentity(ctx context.Context, a *user.Account, l *user.R
 		corrected.Address, corrected.SinceMS = approval.Awaits(), approval.SinceMS
 	}
 	return r.s.assign(ctx, a.User, corrected, &duplicate)
+}
+
+// reactivate enables the duplicate of an active record's identity if only SCIM has disabled it, as it does when the record's ID changes.
+func (r *Roster) reactivate(ctx context.Context, identity chat.UserID) error {
+	duplicate, err := r.s.account(ctx, identity)
+	if err != nil || duplicate.DisabledBy != user.ByProvider {
+		return err
+	}
+	return r.s.setDisabled(ctx, user.ByOperator, identity, false)
 }
 
 // followApproval gives a record's identity to the account that awaits its address. It returns the identity's account.
