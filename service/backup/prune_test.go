@@ -13,6 +13,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/s3"
 	"github.com/chatnode/chatnode/internal/s3/s3test"
+	"github.com/chatnode/chatnode/internal/testkit/wait"
 	"github.com/chatnode/chatnode/shard"
 )
 
@@ -336,7 +337,8 @@ func TestPruneAFullBucket(t *testing.T) {
 	s := newScene(t, 1, server.Address("b"), Options{Layout: LayoutRows})
 	s.full()
 	check(t, s.put(t.Context(), unreferencedFile, nil))
-	time.Sleep(1100 * time.Millisecond) // S3 reports times in seconds, and the object must be older than the next backup
+	stored := time.Now().Unix() // S3 reports times in seconds, and the object must be older than the next backup
+	wait.True(t, "the next second", func() bool { return time.Now().Unix() > stored })
 	s.full()
 	server.Intercept(func(w http.ResponseWriter, r *http.Request) bool {
 		if r.Method == http.MethodPut {

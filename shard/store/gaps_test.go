@@ -35,7 +35,8 @@ func FuzzEachReadableRow(f *testing.F) {
 		content[at%size] ^= flip
 		seen := map[string]bool{}
 		EachReadableRow(content[:size-cut%size], func(key, value []byte) {
-			if seen[string(key)] = true; string(value) != "value of "+string(key) {
+			seen[string(key)] = true
+			if string(value) != "value of "+string(key) {
 				t.Errorf("got the row %q = %q", key, value)
 			}
 		})

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
@@ -16,6 +15,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/testkit/wait"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
 )
@@ -506,9 +506,18 @@ func TestCloseWaitsForViews(t *testing.T) {
 	}
 	closed := make(chan error, 1)
 	go func() { closed <- s.Close() }()
-	time.Sleep(100 * time.Millisecond) // long enough for a Close that does not wait
+	wait.True(t, "the state rejects new readers", func() bool {
+		other, err := g.View()
+		if err == nil {
+			other.Close()
+		}
+		return err != nil
+	})
 	rows := 0
 	err = v.Scan(fsm.AppendPrefix(nil, 1, 0), fsm.AppendPrefix(nil, 1, 0xff), false, func(_, _ []byte) (bool, error) { rows++; return true, nil })
+	if len(closed) > 0 {
+		t.Error("the state was closed under an open view")
+	}
 	if err = errors.Join(err, v.Close(), <-closed); err != nil || rows == 0 {
 		t.Errorf("read %d rows: %v", rows, err)
 	}

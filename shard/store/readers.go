@@ -64,7 +64,11 @@ func (s *State) enterReader() (turn uint32, _ error) {
 
 // awaitReaders lets the open readers of a closed state finish, because Pebble panics if it is closed under an iterator.
 func (s *State) awaitReaders() {
-	for waited := time.Duration(0); waited < readersWaitAtClose && s.readers.open[0].Load()+s.readers.open[1].Load() > 0; waited += readersPoll {
-		time.Sleep(readersPoll)
+	ctx, cancel := context.WithTimeout(context.Background(), readersWaitAtClose)
+	defer cancel()
+	for s.readers.open[0].Load()+s.readers.open[1].Load() > 0 {
+		if !mono.Sleep(ctx, readersPoll) {
+			return
+		}
 	}
 }
