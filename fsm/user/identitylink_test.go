@@ -107,7 +107,8 @@ func TestRestoreRepeatsLinksAndTheirUndoing(t *testing.T) {
 				c.Repeat = func(_ string, cmd fsm.Command) error { then.do(cmd, chat.OK); return nil }
 				err := c.Accounts()
 				got, want := then.account("ann"), later.account("ann")
-				revived := got.Exempt && !want.Exempt || got.Approval.Exists() && got.Approval.Identity != want.Approval.Identity
+				approved := got.Approval.Exists() && got.Approval.Identity != want.Approval.Identity
+				revived := approved || got.Exempt && !want.Exempt
 				if err != nil || revived || waysIn(&got.Account) != waysIn(&want.Account) {
 					t.Errorf("level %d: restoring step %d of %d gives %+v (%v), want %+v", level, point, end, got, err, want)
 				}

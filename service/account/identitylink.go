@@ -49,7 +49,8 @@ func (s *Provisioning) LinkOwn(ctx context.Context, who auth.Principal, identity
 			err = s.withdraw(ctx, &m.Account)
 		}
 	}
-	if replaces = duplicate.CreatedMS != 0; err != nil || dryRun {
+	replaces = duplicate.CreatedMS != 0
+	if err != nil || dryRun {
 		return replaces, err
 	}
 	return replaces, s.link(ctx, user.LinkIdentity{SessionID: credentialOf(who), Identity: identity})

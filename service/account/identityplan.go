@@ -137,7 +137,8 @@ func (s *Provisioning) existingLink(i *user.Imported, to, prefix string, moves b
 	a := &i.Account
 	out := LinkOutcome{User: a.User, State: LinkExisting}
 	names := func(identity chat.UserID) bool {
-		return identity != "" && (to == "" || to == string(identity) || foldAddress(to) == i.Identity.Address)
+		matches := to == "" || to == string(identity) || foldAddress(to) == i.Identity.Address
+		return identity != "" && matches
 	}
 	switch {
 	case a.Flags&user.Deleted != 0:
@@ -194,10 +195,9 @@ func (s *Provisioning) planLink(ctx context.Context, i *user.Imported, to string
 
 // findTarget returns the identity or the email address that a [LinkTarget.To] stands for, or both.
 func (s *Provisioning) findTarget(ctx context.Context, i *user.Imported, to, prefix string) (identity chat.UserID, address string, err error) {
-	hasPrefix := strings.HasPrefix(to, prefix) && to != prefix
-	isIdentity := hasPrefix && chat.ValidUserID(to) && (prefix != "" || !strings.Contains(to, "@"))
+	isUserID := strings.HasPrefix(to, prefix) && to != prefix && chat.ValidUserID(to)
 	switch {
-	case isIdentity:
+	case isUserID && (prefix != "" || !strings.Contains(to, "@")):
 		return chat.UserID(to), "", nil
 	case to != "":
 		if address, err = handleOf(to); err != nil {
@@ -297,14 +297,16 @@ func (s *Provisioning) UnlinkAccount(ctx context.Context, by auth.Principal, t L
 	l, approval := known.Linked, known.Approved()
 	newest := latestTarget(&known.Account)
 	withdraws := approval.Exists() && strings.HasPrefix(string(newest), o.Prefix)
-	unlinks := l.Identity != "" && strings.HasPrefix(string(l.Identity), o.Prefix) && (!withdraws || sameProvider(newest, l.Identity))
+	onlyCancelsMove := withdraws && !sameProvider(newest, l.Identity)
+	unlinks := l.Identity != "" && strings.HasPrefix(string(l.Identity), o.Prefix) && !onlyCancelsMove
 	out.Identity, out.Email = approval.Identity, approvedAddress(approval)
 	remains := approval.From
 	if unlinks {
 		out.Identity, remains = l.Identity, l.Former
 	}
 	// Without a prefix, repeating the command would undo the link to the remaining provider too.
-	isAmbiguous := o.Prefix == "" && user.ProviderPrefix(newest) != "" && remains != "" && remains != t.User
+	staysLinked := remains != "" && remains != t.User
+	isAmbiguous := staysLinked && o.Prefix == "" && user.ProviderPrefix(newest) != ""
 	switch {
 	case known.Flags&user.Deleted != 0, !withdraws && !unlinks:
 		return out.settle(cannotLink("the account is not linked to this provider"))

@@ -92,7 +92,8 @@ func (c *company) provision(provider, path, externalID string, active bool) (str
 	r.Header.Set("Authorization", "Bearer "+provider[:4]+arrivalToken)
 	c.scim.ServeHTTP(w, r)
 	var resource struct{ ID string }
-	if json.Unmarshal(w.Body.Bytes(), &resource); resource.ID != "" {
+	json.Unmarshal(w.Body.Bytes(), &resource)
+	if resource.ID != "" {
 		path = "/Users/" + resource.ID
 	}
 	return path, w.Code
@@ -388,7 +389,8 @@ func TestMistakesInAnyOrder(t *testing.T) {
 		provision := func(id string) {
 			if record, _ = c.provision("staff", record, id, true); record == "/Users" {
 				page, _ := c.accounts.Roster("staff:").Read(t.Context(), user.RosterQuery{Limit: 1})
-				if record = ""; len(page.Records) > 0 {
+				record = ""
+				if len(page.Records) > 0 {
 					record = "/Users/" + page.Records[0].ID.String()
 				}
 			}
