@@ -50,6 +50,8 @@ type call struct {
 	conv chat.ConvID
 	seq  chat.Seq // a message
 	name string   // a user, device, setting or address
+
+	account chat.UserID // the user in the path, or their account if that is a linked identity
 }
 
 type handler func(*call) error
@@ -109,7 +111,7 @@ func (s *Server) recover(next echo.HandlerFunc) echo.HandlerFunc {
 
 // handle serves a route for the callers that its rule accepts. The query may have only the given parameters.
 func (s *Server) handle(serve handler, params ...string) echo.HandlerFunc {
-	return s.steps((*call).authorize, (*call).readPath, readQuery(params), (*call).confineGuest, serve)
+	return s.steps((*call).authorize, (*call).readPath, readQuery(params), (*call).confineGuest, (*call).resolvePathUser, serve)
 }
 
 // steps serves a request while there is room for it, up to the first step that fails.

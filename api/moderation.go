@@ -36,11 +36,17 @@ func (s *Server) restrict(ban, lift bool) handler {
 			}
 		}
 		cmd := conv.Restrict{
-			Conv: c.conv, Actor: c.who.User, Device: c.device, ClientID: id, User: chat.UserID(c.name), Ban: ban, Lift: lift,
+			Conv: c.conv, Actor: c.who.User, Device: c.device, ClientID: id, User: c.account, Ban: ban, Lift: lift,
 			DurationMS: int64(min(body.DurationMS, wire.RefMax)), Reason: strings.TrimSpace(body.Reason),
 		}
 		if err := cmd.Check().Err("restrict"); err != nil {
 			return err
+		}
+		named := chat.UserID(c.name)
+		if lift {
+			if cmd.User, err = c.restrictedUser(named, c.account); err != nil {
+				return err
+			}
 		}
 		var next writes.Succession
 		if ban && !lift && c.who.IsApp() {
@@ -50,6 +56,10 @@ func (s *Server) restrict(ban, lift bool) handler {
 			cmd.Successor = next.Successor
 		}
 		res, err := c.apply("restrict", cmd)
+		if chat.CodeOf(err) == chat.Conflict && cmd.User != named { // an earlier attempt with this key may have named the identity itself
+			cmd.User = named
+			res, err = c.apply("restrict", cmd)
+		}
 		if err == nil && !res.Ack.Dup && next.Promotion != nil {
 			_, _ = c.apply("restrict", next.Promotion) // the ban stands even if this fails
 		}
@@ -72,13 +82,17 @@ type restrictionPage struct {
 }
 
 func (s *Server) restrictions(c *call) error {
-	q := reads.RestrictionsQuery{Conv: c.conv, User: c.reader(), Of: c.query.user("user"), After: c.query.user("after"), NowMS: s.deps.Clock.Now().UnixMilli()}
+	of, err := c.restrictedUser(c.query.user("user"), c.queriedAccount())
+	if err != nil {
+		return err
+	}
+	q := reads.RestrictionsQuery{Conv: c.conv, User: c.reader(), Of: of, After: c.query.user("after"), NowMS: s.deps.Clock.Now().UnixMilli()}
 	page, err := timed(c, func(ctx context.Context) (reads.Restrictions, error) { return router.Ask(ctx, s.deps.Backend, q) })
 	return c.ok(restrictionPage{Restrictions: append([]chat.Restriction{}, page.List...), Next: page.Next}, err)
 }
 
 func (s *Server) inviteLinks(c *call) error {
-	q := reads.InviteLinksQuery{Conv: c.conv, User: c.reader(), Admitted: c.query.user("user"), NowMS: s.deps.Clock.Now().UnixMilli()}
+	q := reads.InviteLinksQuery{Conv: c.conv, User: c.reader(), Admitted: c.queriedAccount(), NowMS: s.deps.Clock.Now().UnixMilli()}
 	links, err := timed(c, func(ctx context.Context) ([]chat.InviteLink, error) { return router.Ask(ctx, s.deps.Backend, q) })
 	return c.ok(map[string]any{"invitations": append([]chat.InviteLink{}, links...)}, err)
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/service/account/usersearch"
+	"github.com/chatnode/chatnode/service/writes"
 )
 
 const (
@@ -67,15 +68,17 @@ func (s *Server) profiles(c *call) error {
 			c.query.fault("ids", fmt.Sprintf("a comma-separated list of 1 to %d user IDs", profilesMax))
 		}
 	}
+	var links writes.Links
 	cards, err := timed(c, func(ctx context.Context) (map[chat.UserID]account.Card, error) {
-		return s.deps.Accounts.Cards(ctx, &c.who, users)
+		links = c.resolver().Cached(ctx, users...)
+		return s.deps.Accounts.Cards(ctx, &c.who, links.Accounts(users))
 	})
 	if err != nil {
 		return err
 	}
 	list := make([]person, len(users))
 	for i, u := range users {
-		if list[i], err = s.personFor(&c.who, u, cards[u]); err != nil {
+		if list[i], err = s.personFor(&c.who, u, cards[links.Account(u)]); err != nil {
 			return err
 		}
 	}
@@ -84,7 +87,7 @@ func (s *Server) profiles(c *call) error {
 
 func (s *Server) inCommon(c *call) error {
 	all, err := timed(c, func(ctx context.Context) ([]reads.Common, error) {
-		return s.deps.Accounts.InCommon(ctx, c.who.User, chat.UserID(c.name))
+		return s.deps.Accounts.InCommon(ctx, c.who.User, c.account)
 	})
 	type conversation struct {
 		Conv    chat.ConvID `json:"conv"`

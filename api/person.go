@@ -53,7 +53,7 @@ const profileTextMax = 500
 // profile returns the profile of the user in the URL path. If the path has no user, it returns the caller's profile.
 func (s *Server) profile(c *call) error {
 	u := cmp.Or(chat.UserID(c.name), c.who.User)
-	card, err := s.deps.Accounts.Card(c.ctx(), &c.who, u)
+	card, err := s.deps.Accounts.Card(c.ctx(), &c.who, cmp.Or(c.account, u))
 	if err != nil {
 		return err
 	}
@@ -205,15 +205,20 @@ type contactName struct {
 }
 
 func (s *Server) setContact(c *call, body contactName) error {
-	return s.changeContact(c, user.SetContact{Name: body.Name})
+	return s.changeContact(c, user.SetContact{Contact: c.account, Name: body.Name})
 }
 
 func (s *Server) removeContact(c *call) error {
-	return s.changeContact(c, user.SetContact{Remove: true})
+	if named := chat.UserID(c.name); named != c.account { // the list may have the person under either name
+		if err := s.deps.Accounts.SetContact(c.ctx(), user.SetContact{User: c.who.User, Contact: named, Remove: true}); err != nil {
+			return err
+		}
+	}
+	return s.changeContact(c, user.SetContact{Contact: c.account, Remove: true})
 }
 
 func (s *Server) changeContact(c *call, cmd user.SetContact) error {
-	cmd.User, cmd.Contact = c.who.User, chat.UserID(c.name)
+	cmd.User = c.who.User
 	err := s.deps.Accounts.SetContact(c.ctx(), cmd)
 	if err == nil {
 		s.deps.Presence.ContactChanged(cmd.User)

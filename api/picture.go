@@ -41,10 +41,10 @@ func (s *Server) convPicture(c *call) error {
 
 func (s *Server) userPicture(c *call) error {
 	return c.picture(func(ctx context.Context) ([]byte, error) {
-		if visible, err := guest.Visible(ctx, s.deps.Backend, &c.who, []chat.UserID{chat.UserID(c.name)}); err != nil || len(visible) == 0 {
+		if visible, err := guest.Visible(ctx, s.deps.Backend, &c.who, []chat.UserID{c.account}); err != nil || len(visible) == 0 {
 			return nil, err
 		}
-		return s.deps.Accounts.PictureFor(ctx, &c.who, chat.UserID(c.name), c.query.Get("v"))
+		return s.deps.Accounts.PictureFor(ctx, &c.who, c.account, c.query.Get("v"))
 	})
 }
 

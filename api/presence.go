@@ -27,7 +27,7 @@ func (s *Server) presence(c *call) error {
 	}
 	q.err = cmp.Or(q.err, require(len(users) <= wire.PresenceUsersMax, fmt.Sprint("too many users in one request; the limit is ", wire.PresenceUsersMax)))
 	found, err := timed(c, func(ctx context.Context) ([]wire.Presence, error) {
-		seen, err := s.deps.Sharing.Visible(ctx, c.who.User, conv, users)
+		seen, err := s.deps.Sharing.Visible(ctx, c.who.User, conv, c.resolver().Cached(ctx, users...).Accounts(users))
 		if err != nil {
 			return nil, err
 		}

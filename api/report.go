@@ -43,6 +43,13 @@ func (s *Server) eraseAll(c *call, req eraseAllRequest) error {
 	); err != nil {
 		return err
 	}
+	links, err := c.resolver().Current(c.ctx(), req.User)
+	if err != nil {
+		return err
+	}
 	res, err := c.apply("erase", conv.EraseAll{Conv: c.conv, Actor: c.who.User, Device: c.device, ClientID: id, User: req.User})
+	if err == nil {
+		err = c.checkErasedPerson(req.User, links.Account(req.User))
+	}
 	return c.reply(&wire.Reply{Type: wire.Ack, Conv: c.conv, Ack: res.Ack}, err)
 }

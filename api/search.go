@@ -37,8 +37,12 @@ func (s *Server) search(c *call) error {
 	if q.Has("before") {
 		q.err = cmp.Or(q.err, query.Before(q.Get("before"), zone))
 	}
+	return c.find(query, req.Place)
+}
+
+func (c *call) find(query search.Query, place string) error {
 	found, err := timed(c, func(ctx context.Context) (wire.Found, error) {
-		return queries.Search(ctx, s.deps.Backend, query, req.Place)
+		return queries.Search(ctx, c.s.deps.Backend, c.resolver().WithAccounts(ctx, query), place)
 	})
 	return c.reply(&wire.Reply{Type: wire.Search, Found: found}, err)
 }
@@ -47,5 +51,9 @@ func (s *Server) search(c *call) error {
 func (s *Server) mentions(c *call) error {
 	req := c.query.search()
 	req.Mentioned = true
-	return c.reply(c.fetch(req))
+	query, err := queries.SearchQuery(req, &c.who, s.deps.Backend.Level())
+	if err := cmp.Or(c.query.err, req.Check(), err); err != nil {
+		return err
+	}
+	return c.find(query, req.Place)
 }

@@ -135,7 +135,7 @@ func (s *Server) propose(c *call, req wire.Request) (*wire.Reply, error) {
 		s.deps.Marks.Write(c.who.User, mark.Marks, func(err error) { done <- outcome{&wire.Reply{Type: wire.Marked}, err} })
 	default:
 		changes := s.changes
-		changes.Session = c.who.Epoch
+		changes.Session, changes.Resolver = c.who.Epoch, c.resolver()
 		changes.Backend = writes.BackendForChange(writes.Traced(writes.WithKey(s.deps.Backend, router.KeyOf(c.ctx())), span), &c.who, req)
 		changes.Propose(req, c.who.User, c.device, s.deps.Now(), func(rep *wire.Reply, err error) { done <- outcome{rep, err} })
 	}

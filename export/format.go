@@ -76,6 +76,9 @@ type Summary struct {
 	// messages in conversations that the user was never a member of.
 	Incomplete bool `json:"incomplete,omitempty"`
 
+	// OtherAccounts lists the user IDs that an SSO link connects to the exported user, and whose data needs its own export.
+	OtherAccounts []chat.UserID `json:"other_accounts,omitempty"`
+
 	// Signed is the number of encrypted entries whose plaintext and signature were verified. It applies only to a
 	// member's export.
 	Signed     uint64 `json:"signed,omitempty"`

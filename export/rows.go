@@ -49,6 +49,16 @@ var handlers = fsm.MustHandlers(fsm.StageExport, map[string]func(*Cluster, conte
 	"scheduled": (*Cluster).scheduled, "sign-ins": (*Cluster).signIns,
 })
 
+func (c *Cluster) collect(ctx context.Context, u chat.UserID) (*userData, error) {
+	data := new(userData)
+	for _, handle := range handlers {
+		if err := handle(c, ctx, u, data); err != nil {
+			return nil, err
+		}
+	}
+	return data, nil
+}
+
 // account omits the password hash and the keys of second factors, which are credentials.
 func (c *Cluster) account(ctx context.Context, u chat.UserID, to *userData) error {
 	known, err := c.Accounts.Known(ctx, u)

@@ -105,6 +105,9 @@ func (v *verifier) line(b []byte) error {
 		return v.clear.verify(b, &l)
 	case l.Type == typeRow && v.User != "" && len(v.Trees) == 0:
 		v.Incomplete = v.Incomplete || bytes.Equal(b, line(incompleteRow))
+		if other := otherAccountIn(b); other != "" {
+			v.OtherAccounts = append(v.OtherAccounts, other)
+		}
 		return checkRow(b)
 	case l.Type == typeConversation:
 		return v.tree(b, l.Tree)

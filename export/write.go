@@ -86,11 +86,16 @@ func (c *Cluster) User(ctx context.Context, to io.Writer, u chat.UserID) (Summar
 	if !chat.ValidUserID(string(u)) {
 		return Summary{}, chat.E(op, chat.Invalid, "invalid user ID: expected "+chat.UserIDRule, nil)
 	}
-	var data userData
-	for _, collect := range handlers {
-		if err := collect(c, ctx, u, &data); err != nil {
-			return Summary{}, err
-		}
+	data, err := c.collect(ctx, u)
+	if err != nil {
+		return Summary{}, err
+	}
+	others, err := c.otherAccounts(ctx, u)
+	if err != nil {
+		return Summary{}, err
+	}
+	for _, other := range others {
+		data.add(kindOtherAccount, otherAccountValue{other, otherAccountNote(other)})
 	}
 	if data.incomplete {
 		data.rows = append(data.rows, incompleteRow)
@@ -99,7 +104,7 @@ func (c *Cluster) User(ctx context.Context, to io.Writer, u chat.UserID) (Summar
 		return Summary{}, chat.E(op, chat.NotFound, "no data was found for this user: run 'chatnode user list' to see the user IDs", nil)
 	}
 	w := c.begin(to, Header{User: u})
-	w.Incomplete = data.incomplete
+	w.Incomplete, w.OtherAccounts = data.incomplete, others
 	for _, r := range data.rows {
 		w.write(line(r))
 	}

@@ -25,7 +25,7 @@ func (n *base) startAccounts(sockets *session.Registry) {
 	n.accounts = account.New(account.Deps{
 		Clock: n.clock, BearerIssuers: n.cfg.Auth.bearerPrefixes(), WithdrawDefaults: n.onboarding().Withdraw, SSOName: n.cfg.Auth.ssoName,
 		Store: n.router, Secret: n.secrets.Signer, Cluster: n.cluster, Registration: n.cfg.Auth.registration(), Inviters: n.cfg.Auth.Inviters,
-		NoPasswords: !n.cfg.Auth.Passwords, FirstSignIn: n.onboarding().SignedIn, Issuers: n.cfg.Auth.issuerPrefixes(),
+		NoPasswords: !n.cfg.Auth.Passwords, FirstSignIn: n.onboarding().SignedIn, Issuers: n.cfg.Auth.issuerPrefixes(), SSOIssuers: n.cfg.Auth.ssoPrefixes(),
 		Findable: findable, First: n.claimAdmin, SignedOut: n.present.SignedOut, Now: time.Now, Log: n.log, RoundTrip: n.router.RoundTrip(),
 		CacheProfiles: n.frontend, Mailer: n.mailer, SharedPushTokens: n.cfg.Push.SharedTokens, SignInRetention: n.cfg.Auth.SignInRetention,
 	})

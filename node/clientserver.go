@@ -75,10 +75,13 @@ func (n *base) startClientServer(ctx context.Context, client net.Listener, feeds
 	if err != nil {
 		return err
 	}
+	n.sessions = session.NewRegistry()
+	n.startAccounts(n.sessions)
 	sender := writes.NewSender(writes.SenderDeps{
 		Backend: b, Files: n.uploads.service, Previews: previews, Privacy: n.cfg.Private.rules(),
-		LinksRegister: func(ctx context.Context, u chat.UserID) (bool, error) { return n.accounts.InvitesNewUsers(ctx, u) }, // n.accounts is set later
-		CheckInviter:  func(who *auth.Principal, req wire.Request) error { return n.accounts.CheckLinkRequest(who, req) },
+		LinksRegister: n.accounts.InvitesNewUsers,
+		CheckInviter:  n.accounts.CheckLinkRequest,
+		Identities:    n.accounts,
 		Reports:       writes.NewReports(b, chat.ConvID(n.cfg.Reports.Conv)),
 		BeforeSend:    n.startBeforeSend(),
 		UserGroups:    usergroup.NewExpander(b, b.RoundTrip()),
@@ -88,12 +91,11 @@ func (n *base) startClientServer(ctx context.Context, client net.Listener, feeds
 		Clock:   n.clock,
 		Email:   n.mailer != nil,
 		Backend: b, Marks: marks, Follow: n.follows.OpenAfter, Presence: n.present, Typing: n.typing, Verify: n.verifySocket,
-		Registry: session.NewRegistry(), Writes: limits.writes, Accesses: accesses, Sharing: sharing, Node: string(n.self), Logger: n.log,
+		Registry: n.sessions, Writes: limits.writes, Accesses: accesses, Sharing: sharing, Node: string(n.self), Logger: n.log,
 		Sender: sender, Meter: n.metrics.Requests("ws"), Tracer: n.tracer, CPU: n.cpu, Shedder: queries.NewShedder(n.cpu, b),
 		Tails: func(id chat.ConvID, live bool, moved func()) session.Tail { return n.hub.OpenAndRead(id, live, moved) },
 	}
-	n.sessions, n.sender = deps.Registry, sender
-	n.startAccounts(deps.Registry)
+	n.sender = sender
 	n.startSSO()
 	allowed, err := origin.ParseRules(n.cfg.Origins)
 	if err != nil {

@@ -115,6 +115,16 @@ func (a Auth) bearerPrefixes() (all []string) {
 	return all
 }
 
+// ssoPrefixes is like issuerPrefixes for the issuers with single sign-on.
+func (a Auth) ssoPrefixes() (all []string) {
+	for _, i := range a.Issuers {
+		if i.Enabled() {
+			all = append(all, i.Prefix)
+		}
+	}
+	return all
+}
+
 // issuers contains the components that are built from auth.issuers.
 type issuers struct {
 	verifiers []*auth.Issuer

@@ -153,6 +153,9 @@ func (a *admin) deleteUser(r *http.Request, req UserRequest) (_ any, err error) 
 	if err := accounts.Erase(ctx, req.User); err != nil {
 		return nil, err
 	}
+	if err := a.checkErasedAccount(r, req.User); err != nil {
+		return nil, err
+	}
 	known, err := a.Accounts.Known(ctx, req.User)
 	answer.Erasure = erasureNames[known.Erasure]
 	return answer, err
@@ -168,7 +171,11 @@ var erasureNames = map[user.Erasure]string{user.Erasing: "running", user.Erased:
 
 // oneUser responds to a request for the list of users that has the parameter `user`.
 func (a *admin) oneUser(r *http.Request) (any, error) {
-	u, answer := chat.UserID(r.URL.Query().Get("user")), UsersAnswer{Users: []UserAnswer{}}
+	u, err := a.queriedAccount(r)
+	if err != nil {
+		return nil, err
+	}
+	answer := UsersAnswer{Users: []UserAnswer{}}
 	if !chat.ValidUserID(string(u)) {
 		return nil, chat.E("user", chat.Invalid, "user must be a user ID of "+chat.UserIDRule, nil)
 	}

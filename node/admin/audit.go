@@ -68,7 +68,7 @@ func (a *admin) audited(w http.ResponseWriter, r *http.Request, who chat.UserID,
 	}
 	when := recordingOf(r.Method, rec.Action)
 	if when != recordNever {
-		rec.Target = targetOf(r)
+		rec.Target = a.targetOf(r)
 	}
 	if r.Method == http.MethodPut || r.Method == http.MethodDelete { // one path has both
 		rec.Action += "/" + strings.ToLower(r.Method)
@@ -132,7 +132,7 @@ type target struct {
 
 // targetOf extracts the object of an admin action (such as a user or a node) from the request for the audit log, and
 // restores the body so that the handler can read it.
-func targetOf(r *http.Request) string {
+func (a *admin) targetOf(r *http.Request) string {
 	var seen bytes.Buffer
 	var t target
 	_, _ = seen.ReadFrom(r.Body)                                          // the handler gets the same error
@@ -154,6 +154,13 @@ func targetOf(r *http.Request) string {
 	}
 	if !strings.HasPrefix(r.URL.Path, EmojiPath) { // elsewhere, it could be a person's name
 		delete(fields, "name")
+	}
+	switch accounts := a.auditedAccounts(r, fields); {
+	case len(accounts) == 0, r.URL.Query().Get("second_account") == "true" && r.URL.Path == ExportPath:
+	case len(accounts) == 1:
+		fields["account"] = accounts[0]
+	default:
+		fields["account"] = accounts
 	}
 	var parts []string
 	for _, name := range slices.Sorted(maps.Keys(fields)) {

@@ -24,6 +24,11 @@ func (a *admin) export(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	if r.URL.Query().Get("second_account") != "true" {
+		if user, err = a.queriedAccount(r); err != nil {
+			return err
+		}
+	}
 	stream, err := newResponseStream(w, "export", "application/jsonl")
 	if err != nil {
 		return err

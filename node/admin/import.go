@@ -115,6 +115,9 @@ func (a *admin) importBatch(_ http.ResponseWriter, r *http.Request) (any, error)
 	}
 	rejection := a.Accounts.CheckAuthors(r.Context(), authorsOf(&batch))
 	if rejection == nil {
+		rejection = a.Accounts.RejectIdentities(r.Context(), usersOf(&batch)...)
+	}
+	if rejection == nil {
 		rejection = a.describeFiles(r.Context(), &c)
 	}
 	if rejection != nil {
@@ -184,6 +187,9 @@ func (a *admin) importFile(w http.ResponseWriter, r *http.Request) (any, error) 
 		return nil, chat.E(opImport, chat.Invalid, "the query parameter user must be the ID of the message's sender", nil)
 	case r.ContentLength < 0:
 		return nil, chat.E(opImport, chat.Invalid, "the size of the file is missing: set Content-Length", nil)
+	}
+	if err := a.Accounts.RejectIdentities(r.Context(), ref.User); err != nil {
+		return nil, err
 	}
 	body := &uploadBody{body: r.Body, controller: http.NewResponseController(w)}
 	defer func() { _ = body.controller.SetWriteDeadline(time.Now().Add(importStall)) }() // fails only if the client is gone

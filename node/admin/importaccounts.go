@@ -22,10 +22,15 @@ func (a *admin) importAccounts(_ http.ResponseWriter, r *http.Request) (any, err
 	if len(req.Users) > imports.AccountsMax {
 		return nil, chat.E(opImport, chat.TooLarge, "one request can import at most 100 accounts: split it into several requests", nil)
 	}
+	ids := make([]chat.UserID, len(req.Users))
 	for i, u := range req.Users {
+		ids[i] = u.User
 		if !chat.ValidUserID(string(u.User)) || u.Origin == "" || len(u.Origin) > imports.SourceBytesMax {
 			return nil, chat.E(opImport, chat.Invalid, fmt.Sprintf("users[%d] needs an origin of 1 to 128 bytes, and a user ID of %s", i, chat.UserIDRule), nil)
 		}
+	}
+	if err := a.Accounts.RejectIdentities(r.Context(), ids...); err != nil {
+		return nil, err
 	}
 	states := make([]imports.AccountState, len(req.Users))
 	all, ctx := errgroup.WithContext(r.Context())
@@ -64,6 +69,9 @@ func (a *admin) renewLink(r *http.Request) (any, error) {
 		return nil, chat.E(opImport, chat.Invalid, "user must be the ID of an imported account", nil)
 	case req.Locale != "" && !locales.WellFormed(req.Locale):
 		return nil, chat.E(opImport, chat.Invalid, "locale must be a language tag, such as de or pt-BR", nil)
+	}
+	if err := a.Accounts.RejectIdentity(r.Context(), req.User); err != nil {
+		return nil, err
 	}
 	return a.Accounts.RenewLink(r.Context(), req)
 }

@@ -127,6 +127,9 @@ func (a *admin) resolveReport(r *http.Request) (any, error) {
 		return nil, chat.E(opReports, chat.Invalid, "a user cannot be banned from a direct conversation: disable the account instead", nil)
 	}
 	if slices.Contains(req.Actions, chat.ActionDisableAccount) { // it is performed last, after deletions that cannot be undone
+		if err := a.rejectIdentity(r, c.Sender, true); err != nil {
+			return nil, err
+		}
 		if _, err := a.exceptAdmins(a.checkNotLastAdmin)(r, UserRequest{User: c.Sender}); err != nil {
 			return nil, err
 		}
@@ -184,15 +187,23 @@ type moderation struct {
 // conversation.
 func (m moderation) perform(action chat.ReportAction) error {
 	ctx, c, by := m.r.Context(), m.about, callerOf(m.r).User
+	target := c.Sender
+	if action == chat.ActionBan { // the message may be from the second account of a linked person
+		accounts, err := m.Accounts.Resolve(ctx, c.Sender)
+		if err != nil {
+			return err
+		}
+		target = cmp.Or(accounts[c.Sender], c.Sender)
+	}
 	rec := recordOf(m.r)
-	rec.Action, rec.Target = "reports/"+string(action), fmt.Sprintf("id=%d user=%s conv=%s seq=%d", c.ID, c.Sender, c.Conv, c.Seq)
+	rec.Action, rec.Target = "reports/"+string(action), fmt.Sprintf("id=%d user=%s conv=%s seq=%d", c.ID, target, c.Conv, c.Seq)
 	m.record(ctx, rec)
 	var err error
 	switch action {
 	case chat.ActionRevokeLink:
 		err = m.revokeLink()
 	case chat.ActionBan, chat.ActionDisableAccount:
-		err = m.stopSender(action)
+		err = m.stopSender(action, target)
 	case chat.ActionDeleteMessage:
 		err = m.deleteMessage()
 	case chat.ActionDeleteAll:
@@ -207,7 +218,7 @@ func (m moderation) perform(action chat.ReportAction) error {
 }
 
 // stopSender bans the sender or disables their account. An incoming webhook has neither a membership nor an account, so it is revoked.
-func (m moderation) stopSender(action chat.ReportAction) error {
+func (m moderation) stopSender(action chat.ReportAction, target chat.UserID) error {
 	c, by := m.about, callerOf(m.r).User
 	if chat.WebhookDisplayName(c.Sender) != "" && !rows.IsReserved(c.Conv) {
 		revoke := conv.RevokeWebhook{Conv: c.Conv, Actor: by, ID: string(c.Sender[len(c.Sender)-chat.WebhookIDBytes:])}
@@ -216,19 +227,19 @@ func (m moderation) stopSender(action chat.ReportAction) error {
 		}
 	}
 	if action == chat.ActionBan {
-		next, err := writes.PlanSuccession(m.r.Context(), m.Router, m.Router.Level(), c.Conv, by, chat.Change{User: c.Sender})
+		next, err := writes.PlanSuccession(m.r.Context(), m.Router, m.Router.Level(), c.Conv, by, chat.Change{User: target})
 		if err != nil {
 			return err
 		}
 		err = m.asApp(conv.Restrict{
-			Conv: c.Conv, Actor: by, Device: moderatorDevice, ClientID: randomID(), User: c.Sender, Ban: true, Reason: m.reason, Successor: next.Successor,
+			Conv: c.Conv, Actor: by, Device: moderatorDevice, ClientID: randomID(), User: target, Ban: true, Reason: m.reason, Successor: next.Successor,
 		})
 		if err != nil || next.Promotion == nil {
 			return err
 		}
 		return m.asApp(next.Promotion)
 	}
-	_, err := m.exceptAdmins(m.disableUser)(m.r, UserRequest{User: c.Sender, Disabled: true})
+	_, err := m.exceptAdmins(m.disableUser)(m.r, UserRequest{User: target, Disabled: true})
 	return err
 }
 

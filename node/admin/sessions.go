@@ -23,7 +23,11 @@ type SessionsAnswer struct {
 }
 
 func (a *admin) sessions(r *http.Request) (any, error) {
-	k, err := a.Accounts.Known(r.Context(), chat.UserID(r.URL.Query().Get("user")))
+	u, err := a.queriedAccount(r)
+	if err != nil {
+		return nil, err
+	}
+	k, err := a.Accounts.Known(r.Context(), u)
 	if err != nil {
 		return nil, err
 	}

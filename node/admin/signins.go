@@ -13,7 +13,10 @@ type SignInsAnswer struct {
 }
 
 func (a *admin) signIns(r *http.Request) (any, error) {
-	u := chat.UserID(r.URL.Query().Get("user"))
+	u, err := a.queriedAccount(r)
+	if err != nil {
+		return nil, err
+	}
 	if !chat.ValidUserID(string(u)) {
 		return nil, chat.E("user", chat.Invalid, "user must be a user ID of "+chat.UserIDRule, nil)
 	}

@@ -59,6 +59,10 @@ func (a *admin) changeUserGroup(r *http.Request) (any, error) {
 	if err := decodeStrict(r, &req, `{"handle":"support","name":"Support team","add":["ann"]}`); err != nil {
 		return nil, err
 	}
+	checkRemoved, err := a.resolveUserGroupChange(r, &req)
+	if err != nil {
+		return nil, err
+	}
 	c := user.ChangeUserGroup{Handle: chat.UserGroupHandle(req.Handle), Create: r.Method == http.MethodPost, Add: req.Add, Remove: req.Remove}
 	if !c.Create {
 		c.Handle, c.To.Handle = handleOf(r), c.Handle
@@ -82,7 +86,7 @@ func (a *admin) changeUserGroup(r *http.Request) (any, error) {
 	}
 	g, err := usergroup.Get(r.Context(), a.Router, cmp.Or(c.To.Handle, c.Handle), callerOf(r).User)
 	g.Unknown = unknown
-	return g, err
+	return g, cmp.Or(err, checkRemoved(g.Members))
 }
 
 func (a *admin) deleteUserGroup(r *http.Request) (any, error) {

@@ -3,6 +3,7 @@ package admin
 import (
 	"context"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/chatnode/chatnode/auth"
@@ -150,12 +151,16 @@ func (a *admin) users(r *http.Request) (any, error) {
 }
 
 // onUser converts a function that changes an account into a handler. The handler decodes the [UserRequest] and passes
-// it to the function, which uses the field "user" and the listed ones.
+// it to the function, which uses the field "user" and the listed ones. It rejects a linked identity.
 func (a *admin) onUser(change func(*http.Request, UserRequest) (any, error), used ...string) handler {
 	return func(r *http.Request) (any, error) {
 		var req UserRequest
 		valid := func() bool { return req.User != "" }
 		if err := a.decode(r, &req, bodyShape{example: `{"user": "NAME", …}`, valid: valid, used: append([]string{"user"}, used...)}); err != nil {
+			return nil, err
+		}
+		disables := req.Disabled && slices.Contains(used, "disabled")
+		if err := a.rejectIdentity(r, req.User, disables); err != nil {
 			return nil, err
 		}
 		return change(r, req)

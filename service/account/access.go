@@ -117,6 +117,7 @@ func (s *Access) Live(p auth.Principal) error {
 // While the leader of the user's Raft group does not respond, the claim in a session's token counts too. An external token has no such
 // claim, so its user is confined until a replica responds.
 func (s *Access) Current(p auth.Principal) (auth.Principal, error) {
+	p = s.followToken(p)
 	v, err := s.liveWithin(p, verdictLife)
 	guest := v.status == user.StatusGuest || p.Guest && !p.Provisional && !v.confirmed
 	possible := !p.Admin && p.Roles == 0
@@ -153,6 +154,8 @@ func (s *Access) liveWithin(p auth.Principal, life time.Duration) (verdict, erro
 	}
 	switch {
 	case v.live():
+	case p.Identity != "" && p.Secret:
+		return v, errTokenOfIdentity(p)
 	case p.Identity != "":
 		return v, chat.E("authenticate", chat.Unauthenticated, "the linked account is disabled or has a second factor; use single sign-on instead of this token", nil)
 	case id.Epoch == 0:

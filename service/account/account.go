@@ -55,6 +55,7 @@ type Deps struct {
 	SharedPushTokens bool          // the setting push.shared_tokens
 
 	BearerIssuers []string           // those of Issuers whose tokens are accepted as bearer tokens
+	SSOIssuers    []string           // those of Issuers that have single sign-on, and so can have linked identities
 	RoundTrip     *rtt.Estimate      // to the nodes
 	CacheProfiles bool               // serve other users' cards and avatar images from memory for a short time
 	Clock         *clustertime.Clock // nil means the system clock
@@ -71,7 +72,7 @@ type Service struct {
 
 // New creates the parts of a Service and connects them.
 func New(deps Deps) *Service {
-	b := backend{&deps, newProfileCaches(deps.CacheProfiles)}
+	b := backend{&deps, newProfileCaches(deps.CacheProfiles), newLinkCache()}
 	passwords := auth.NewPasswords() // shared, because it limits the number of concurrent hash computations
 	access, directory := newAccess(b), newDirectory(b)
 	signIn := newSignIn(b, access, directory, passwords)

@@ -29,6 +29,7 @@ type Store interface {
 type backend struct {
 	deps   *Deps
 	caches profileCaches
+	links  *linkCache
 }
 
 // clusterNow returns the time for expiry dates, which other nodes check.
@@ -39,6 +40,7 @@ func (s backend) do(ctx context.Context, op, key string, cmd fsm.Command) (fsm.R
 	r, err := router.Await(ctx, func(done func(fsm.Result, error)) {
 		router.ProposeWithKey(s.deps.Store, router.KeyOf(ctx), key, fsm.Encode(nil, cmd), s.deps.Now().Add(proposeWait), func(r fsm.Result, err error) {
 			s.caches.forget(chat.UserID(key)) // even after an error or a cancellation, because the command may have been applied
+			s.links.invalidate(key, cmd)
 			done(r, err)
 		})
 	})

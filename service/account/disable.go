@@ -17,9 +17,6 @@ func (s *Provisioning) Disable(ctx context.Context, u chat.UserID, disable bool)
 // DisableAs revokes all of a user's sessions and prevents new ones, or re-enables the user if disable is false. It also works for a user
 // who has never signed in. The last enabled administrator cannot be disabled. The origin is an operator or the application.
 func (s *Provisioning) DisableAs(ctx context.Context, by user.Origin, u chat.UserID, disable bool) error {
-	if err := s.checkNotLinked(ctx, u); err != nil {
-		return err
-	}
 	if !disable {
 		return s.enable(ctx, by, u)
 	}

@@ -299,14 +299,3 @@ func (s *Provisioning) deleteDuplicate(ctx context.Context, u chat.UserID, delet
 	}
 	return nil
 }
-
-// checkNotLinked keeps an operator who names a linked identity from believing that its user is locked out.
-func (s *Provisioning) checkNotLinked(ctx context.Context, identity chat.UserID) error {
-	if len(s.deps.Issuers) == 0 {
-		return nil
-	}
-	if u, _ := s.access.followLink(ctx, identity); u != identity { // an outage elsewhere must not prevent disabling a user
-		return cannotLink("%s signs in to the account %s; name that account instead", identity, u)
-	}
-	return nil
-}

@@ -53,6 +53,7 @@ type Deps struct {
 	Live       func(auth.Principal) error // returns an error if a user has been disabled or deleted
 	Creators   Creators                   // may be nil
 	UserGroups *usergroup.Expander        // may be nil
+	Identities writes.Identities          // may be nil
 	// Derive returns a secret for the given input, which is the same on all nodes.
 	Derive func(input []byte) string
 }

@@ -2,6 +2,7 @@ package incoming
 
 import (
 	"context"
+	"maps"
 	"slices"
 
 	"golang.org/x/sync/errgroup"
@@ -11,9 +12,10 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/internal/slackmsg"
+	"github.com/chatnode/chatnode/service/writes"
 )
 
-// slackIDsMax limits the Slack IDs that one request looks up, because each takes a read.
+// slackIDsMax limits the Slack IDs, and the SSO identities, that one request looks up, because each takes a read.
 const slackIDsMax = 2 * chat.MentionsMax
 
 // resolve finds the members and user groups that the names in mentions identify. It does not reveal who has a Slack ID unless
@@ -24,12 +26,21 @@ func (s *Service) resolve(ctx context.Context, id chat.ConvID, names []chat.User
 	if err != nil {
 		return nil, err
 	}
-	candidates := slices.DeleteFunc(slices.Concat(names, imported), func(u chat.UserID) bool { return u == "" })
+	var links writes.Links
+	if s.deps.Identities != nil {
+		links = s.deps.Identities.ResolveCached(ctx, names[:min(len(names), slackIDsMax)]...)
+	}
+	candidates := slices.DeleteFunc(slices.Concat(names, imported, slices.Collect(maps.Values(links))), func(u chat.UserID) bool { return u == "" })
 	slices.Sort(candidates)
 	members, err := s.membersAmong(ctx, id, slices.Compact(candidates))
 	found := slackmsg.Members{}
 	for _, u := range members {
 		found[u] = u
+	}
+	for identity, account := range links {
+		if slices.Contains(members, account) {
+			found[identity] = account
+		}
 	}
 	for _, handle := range s.deps.UserGroups.Candidates(ctx, names) {
 		if found[handle] == "" {

@@ -22,19 +22,12 @@ func ReaderOf(who *auth.Principal) chat.UserID {
 	return who.User
 }
 
-// FetchFor executes a search, or a request for [fetch], with the caller's rights.
+// FetchFor executes a request for [fetch] with the caller's rights.
 func FetchFor(ctx context.Context, b Backend, who *auth.Principal, req wire.Request) (*wire.Reply, error) {
 	personal := req.Head().Conv == ""
 	switch req := req.(type) {
 	case *wire.DraftsRequest, *wire.KeysRequest, *wire.ThreadRequest:
 		personal = true
-	case *wire.SearchRequest:
-		q, err := SearchQuery(req, who, b.Level())
-		if err != nil {
-			return nil, err
-		}
-		found, err := Search(ctx, b, q, req.Place)
-		return &wire.Reply{Type: wire.Search, Found: found}, err
 	case *wire.HistoryRequest:
 		personal = req.View == wire.ViewAnswers
 	}

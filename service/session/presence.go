@@ -59,7 +59,8 @@ func (s *Session) watch(req *wire.WatchRequest) {
 	turn := v.Turn(req.Conv)
 	queued := s.enqueueRequest(req, wire.Linearizable, func(ctx context.Context) (*wire.Reply, error) {
 		rep := &wire.Reply{Type: wire.PresenceType, Conv: req.Conv}
-		seen, err := s.deps.Sharing.Visible(ctx, s.who.User, req.Conv, req.Users)
+		users := s.deps.Sender.ResolverFor(&s.who).Cached(ctx, req.Users...).Accounts(req.Users)
+		seen, err := s.deps.Sharing.Visible(ctx, s.who.User, req.Conv, users)
 		switch {
 		case err != nil:
 			turn.Skip()

@@ -18,6 +18,9 @@ func (s *Session) read(req wire.Request, level wire.Level) {
 		if req, ok := req.(*wire.FeedRequest); ok {
 			return s.lists.Fetch(ctx, req)
 		}
+		if req, ok := req.(*wire.SearchRequest); ok {
+			return s.search(ctx, req)
+		}
 		return queries.FetchFor(ctx, s.deps.Backend, &s.who, req)
 	}
 	s.enqueueRequest(req, level, func(ctx context.Context) (*wire.Reply, error) { return queries.ReadOrShed(ctx, s.deps.Shedder, fetch) })
@@ -71,4 +74,13 @@ func (s *Session) answer(req wire.Request, fetch fetcher, l *readQueue, at readS
 	if req, ok := req.(*wire.FeedRequest); ok && err == nil {
 		s.lists.Follow(req, rep.Feed.Token)
 	}
+}
+
+func (s *Session) search(ctx context.Context, req *wire.SearchRequest) (*wire.Reply, error) {
+	q, err := queries.SearchQuery(req, &s.who, s.deps.Backend.Level())
+	if err != nil {
+		return nil, err
+	}
+	found, err := queries.Search(ctx, s.deps.Backend, s.deps.Sender.ResolverFor(&s.who).WithAccounts(ctx, q), req.Place)
+	return &wire.Reply{Type: wire.Search, Found: found}, err
 }

@@ -40,6 +40,7 @@ type Changes struct {
 	Session  uint64        // the epoch of the caller's session or API key, which an invite link records
 
 	UserGroups *usergroup.Expander // may be nil
+	Resolver   Resolver            // of the caller
 }
 
 // Propose proposes the command for a validated request, and calls the callback `done` with the response. If the request adds members,
@@ -52,15 +53,20 @@ func (c Changes) Propose(req wire.Request, user chat.UserID, device chat.DeviceI
 type MemberCheck struct {
 	deleted    chat.UserID // a user whose account has been deleted
 	blocker    chat.UserID // a user who has blocked the caller
-	refusal    fsm.Result  // see [checkUnfinalized]
+	refusal    fsm.Result  // see [checkUnfinalized] and [Resolver.resolveMembers]
 	userGroup  fsm.Result  // the rejection of a name that stands for a user group
 	succession Succession
+	resolved   resolvedRequest
 	err        error
 }
 
 // CheckMembers is the first half of [Changes.Propose]. It reads the accounts and blocks of the users whom a request adds.
 func (c Changes) CheckMembers(req wire.Request, caller chat.UserID) (check MemberCheck) {
 	b := c.Backend
+	if check.resolved, check.err = c.Resolver.resolveMembers(context.Background(), req); check.err != nil {
+		return check
+	}
+	req = check.resolved.req
 	var lookups sync.WaitGroup
 	if names := namesGiven(req); len(names) > 0 && !actsAsApp(b) { // an application chooses its own user IDs
 		lookups.Go(func() { check.userGroup = c.UserGroups.RejectHandles(context.Background(), names...) })
@@ -74,7 +80,9 @@ func (c Changes) CheckMembers(req wire.Request, caller chat.UserID) (check Membe
 	}
 	check.deleted, check.err = deletedMember(b, req, caller)
 	lookups.Wait()
-	check.refusal = checkUnfinalized(b, req, caller)
+	if check.refusal = check.resolved.rejection; !check.refusal.Refused() {
+		check.refusal = checkUnfinalized(b, req, caller)
+	}
 	if req, ok := req.(*wire.MembersRequest); ok && actsAsApp(b) && check.err == nil {
 		check.succession, check.err = PlanSuccession(context.Background(), b, b.Level(), req.Conv, caller, req.Changes...)
 	}
@@ -103,6 +111,21 @@ func (c Changes) ProposeChecked(req wire.Request, check MemberCheck, user chat.U
 		done(nil, check.err)
 		return
 	}
+	if !check.resolved.rewritten && check.resolved.partial == nil {
+		c.propose(req, &check, user, device, now, done)
+		return
+	}
+	c.propose(check.resolved.req, &check, user, device, now, func(rep *wire.Reply, err error) {
+		// The request's ID is taken. If an earlier attempt named the identity itself, only that form is acknowledged as a retry.
+		if code := chat.CodeOf(err); check.resolved.rewritten && (code == chat.Conflict || code == chat.Exists) {
+			c.propose(req, &MemberCheck{}, user, device, now, done)
+			return
+		}
+		done(rep, cmp.Or(err, check.resolved.partial))
+	})
+}
+
+func (c Changes) propose(req wire.Request, check *MemberCheck, user chat.UserID, device chat.DeviceID, now time.Time, done func(*wire.Reply, error)) {
 	rep := &wire.Reply{Type: wire.Ack}
 	var cmd fsm.Command
 	blocks := false

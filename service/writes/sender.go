@@ -31,6 +31,7 @@ type Sender struct {
 
 	beforeSend BeforeSend
 	userGroups *usergroup.Expander
+	identities Identities
 
 	inDoubt inDoubt
 	directs peerCache
@@ -51,6 +52,7 @@ type SenderDeps struct {
 
 	BeforeSend BeforeSend          // nil if there is no before-send webhook
 	UserGroups *usergroup.Expander // may be nil
+	Identities Identities          // may be nil
 }
 
 // NewSender returns a Sender.
@@ -58,7 +60,7 @@ func NewSender(deps SenderDeps) *Sender {
 	return &Sender{
 		backend: deps.Backend, files: deps.Files, previews: deps.Previews, privacy: cmp.Or(deps.Privacy, new(Privacy)),
 		inDoubt: inDoubt{of: make(map[orderKey][]*message)}, reports: deps.Reports, beforeSend: deps.BeforeSend, linksRegister: deps.LinksRegister,
-		checkInviter: deps.CheckInviter, userGroups: deps.UserGroups,
+		checkInviter: deps.CheckInviter, userGroups: deps.UserGroups, identities: deps.Identities,
 	}
 }
 
@@ -110,9 +112,11 @@ var steps = [...]step{
 	{applies: (*Outgoing).isForward, run: (*Sender).copySource, slow: true},
 	{applies: (*Outgoing).hasUploads, run: (*Sender).describeUploads, slow: true},
 	{applies: (*Outgoing).needsVerdict, run: (*Sender).applyVerdict, slow: true},
-	{applies: (*Outgoing).hasMentions, run: (*Sender).expandUserGroups}, // waits only if [usergroup.Expander.NeedsRead]
+	{applies: (*Outgoing).hasMentions, run: (*Sender).expandUserGroups},       // waits only if [usergroup.Expander.NeedsRead]
+	{applies: (*Outgoing).mayResolveMentions, run: (*Sender).mentionAccounts}, // waits only if [Sender.needsLookup]
 	{applies: (*Outgoing).wantsPreview, run: (*Sender).addPreview},
 	{applies: (*Outgoing).isDirectMessage, run: (*Sender).checkRecipient}, // waits for at most accountWait, and only on a cache miss
+	{applies: (*Outgoing).isDirectMessage, run: (*Sender).rejectIdentity}, // waits only if [Sender.needsLookup]
 }
 
 // Outgoing is a message or an edit on its way to the Raft log. It must not be copied.
@@ -241,7 +245,7 @@ func (s *Sender) expandUserGroups(ctx context.Context, m *Outgoing) (err error) 
 
 // MayWait reports whether a step that is usually fast will wait for the network.
 func (s *Sender) MayWait(m *Outgoing) bool {
-	return s.recipientIsFar(m.cmd.Conv) || s.userGroups.NeedsRead(m.cmd.Mentions)
+	return s.recipientIsFar(m.cmd.Conv) || s.userGroups.NeedsRead(m.cmd.Mentions) || s.needsLookup(m)
 }
 
 // Submit proposes a prepared message or edit without waiting. The callback of m may run before Submit returns. If earlier messages of the

@@ -56,10 +56,18 @@ An existing file is never overwritten. The text of deleted messages is not
 included. The command requires full administrator rights.`,
 	}
 	asJSON := cmd.Flags().Bool("json", false, "print the export summary as JSON")
+	var secondAccount bool
+	if param == "user" {
+		cmd.Flags().BoolVar(&secondAccount, "second-account", false, "if ID is a linked SSO identity, export the data under that ID instead of its account")
+	}
 	return a.WithClient(cmd, func(ctx context.Context, c *adminclient.Client, args []string) error {
 		var s export.Summary
+		query := url.Values{param: {args[0]}}
+		if secondAccount {
+			query.Set("second_account", "true")
+		}
 		fetch := func(to io.Writer) (err error) {
-			s, err = downloadExport(ctx, c, url.Values{param: {args[0]}}, to)
+			s, err = downloadExport(ctx, c, query, to)
 			a.warnIfIncomplete(&s)
 			return err
 		}
@@ -123,6 +131,10 @@ detect that, compare the printed values with ones from a trusted source, or use
 }
 
 func (a *app) warnIfIncomplete(s *export.Summary) {
+	for _, other := range s.OtherAccounts {
+		fmt.Fprintf(a.Stderr, "chatnode: this person also has data under the user ID %s: export it with chatnode export user %[1]s FILE --second-account\n",
+			cli.OneLine(string(other)))
+	}
 	if s.Incomplete {
 		fmt.Fprintln(a.Stderr, "chatnode: this export may lack reports, and messages in conversations that the user never joined, "+
 			"because a node ran an older version: export the user again after the upgrade")
