@@ -366,6 +366,21 @@ func TestMoveToAnotherProvider(t *testing.T) {
 	}
 }
 
+// The former provider is no longer configured, with or without a prefix, and the person tries the new one before the administrator has acted.
+func TestMoveAfterTheFormerProviderIsGone(t *testing.T) {
+	t.Parallel()
+	for _, u := range []chat.UserID{"gone:Ann", "ann-1", "5F0C-77"} {
+		c := newCompany(t)
+		c.succeeds(c.accounts.Provision(t.Context(), u, account.ExternalProfile{Address: "ann@example.org"}))
+		c.wantEntry("corp", "ann", "corp:ann")
+		c.link(u, "", account.LinkOptions{Prefix: "corp:", Move: true}, account.LinkWaiting, "")
+		c.wantEntry("corp", "ann", u)
+		c.wantStatus("corp:ann", user.StatusRevoked)
+		c.unlink(u, "", account.LinkUndone)
+		c.wantEntry("corp", "ann", "corp:ann")
+	}
+}
+
 // An administrator and SCIM make mistakes in any order, and nodes crash in the middle of them. The owner of the account must always have a
 // way in, and the right SCIM mapping and link-sso must repair everything.
 func TestMistakesInAnyOrder(t *testing.T) {
