@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm/user"
 )
 
 // A person whose account is linked to single sign-on may also have data under their identity. Every entry in a user's export must have that
@@ -44,10 +43,11 @@ func (c *Cluster) otherAccounts(ctx context.Context, u chat.UserID) (others []ch
 	if err != nil && chat.CodeOf(err) != chat.NotFound {
 		return nil, err
 	}
-	if known.Flags&user.Deleted != 0 { // a deleted account keeps only the provider's prefix
-		return nil, nil
+	identities, err := c.Accounts.IdentitiesOf(ctx, &known)
+	if err != nil {
+		return nil, err
 	}
-	for _, identity := range known.Identities() {
+	for _, identity := range identities {
 		data, err := c.collect(ctx, identity)
 		if err != nil {
 			return nil, err

@@ -16,6 +16,7 @@ import (
 	"github.com/chatnode/chatnode/service/channels"
 	"github.com/chatnode/chatnode/service/erasure"
 	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/service/writes"
 	"github.com/chatnode/chatnode/shard"
 )
 
@@ -41,6 +42,14 @@ func (n *base) startAccounts(sockets *session.Registry) {
 	n.background("two-factor policy load", n.accounts.LoadFactorPolicy)
 	n.background("account email", n.accounts.SendQueued)
 	n.background("failed sign-ins", n.accounts.StoreFailures)
+}
+
+// identities returns the resolver of linked identities, or nil if no issuer has single sign-on, so that messages skip it altogether.
+func (n *base) identities() writes.Identities {
+	if len(n.cfg.Auth.ssoPrefixes()) == 0 {
+		return nil
+	}
+	return n.accounts
 }
 
 // startAccountDuties starts the background tasks for accounts. They run only on store nodes.

@@ -81,7 +81,7 @@ func (n *base) startClientServer(ctx context.Context, client net.Listener, feeds
 		Backend: b, Files: n.uploads.service, Previews: previews, Privacy: n.cfg.Private.rules(),
 		LinksRegister: n.accounts.InvitesNewUsers,
 		CheckInviter:  n.accounts.CheckLinkRequest,
-		Identities:    n.accounts,
+		Identities:    n.identities(),
 		Reports:       writes.NewReports(b, chat.ConvID(n.cfg.Reports.Conv)),
 		BeforeSend:    n.startBeforeSend(),
 		UserGroups:    usergroup.NewExpander(b, b.RoundTrip()),

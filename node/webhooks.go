@@ -47,6 +47,6 @@ func (n *base) startBeforeSend() writes.BeforeSend {
 func (n *base) incomingWebhooks(deps *session.Deps) *incoming.Service {
 	return incoming.New(incoming.Deps{
 		Backend: deps.Backend, BeforeSend: deps.Sender.BeforeSend(), Live: n.accounts.Live, Creators: n.accounts, UserGroups: deps.Sender.UserGroups(),
-		Identities: n.accounts, Derive: func(input []byte) string { return n.secrets.Signer().Derive("incoming webhook", input) },
+		Identities: n.identities(), Derive: func(input []byte) string { return n.secrets.Signer().Derive("incoming webhook", input) },
 	})
 }

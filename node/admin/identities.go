@@ -2,6 +2,7 @@ package admin
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"net/http"
 	"slices"
@@ -19,6 +20,20 @@ func (a *admin) queriedAccount(r *http.Request) (chat.UserID, error) {
 	u := chat.UserID(r.URL.Query().Get("user"))
 	accounts, err := a.Accounts.Resolve(r.Context(), u)
 	return cmp.Or(accounts[u], u), err
+}
+
+// addLinkedAccount puts the account first in the results of a search for its identity, which may otherwise show only the disabled second
+// account, as if the person were locked out.
+func (a *admin) addLinkedAccount(ctx context.Context, found []UserAnswer, text chat.UserID) ([]UserAnswer, error) {
+	accounts, err := a.Accounts.Resolve(ctx, text)
+	isListed := slices.ContainsFunc(found, func(u UserAnswer) bool { return u.User == accounts[text] })
+	if err != nil || len(accounts) == 0 || isListed {
+		return found, err
+	}
+	known, err := a.Accounts.Known(ctx, accounts[text])
+	linked := answerOf(&known.Account)
+	linked.SSO = linked.Kind == "token"
+	return slices.Insert(found, 0, linked), err
 }
 
 // rejectIdentity returns an error if a request to change an account names a linked identity, or may do so. Only disabling proceeds while

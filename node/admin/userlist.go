@@ -51,6 +51,11 @@ func (a *admin) userPage(r *http.Request) (any, error) {
 		u.AwaitsSSO = u.AwaitsSSO || q.Filter == usersearch.Unlinked
 		answer.Users[i] = u
 	}
+	if !q.Continues && !r.URL.Query().Has("filter") && len(answer.Users) < q.Limit {
+		if answer.Users, err = a.addLinkedAccount(r.Context(), answer.Users, chat.UserID(q.Text)); err != nil {
+			return nil, err
+		}
+	}
 	if q.Filter == usersearch.Guests && q.Addresses && len(answer.Users) > 0 {
 		if err := a.addConversations(r.Context(), answer.Users); err != nil {
 			return nil, err

@@ -47,6 +47,9 @@ func (s *Provisioning) Erase(ctx context.Context, u chat.UserID) error {
 	if err := s.CheckErasure(); err != nil {
 		return err
 	}
+	if err := s.eraseDeletedIdentities(ctx, u); err != nil {
+		return err
+	}
 	return s.deleteBy(ctx, u, func(u chat.UserID) fsm.Command { return user.EraseAccount{User: u} })
 }
 
@@ -71,6 +74,9 @@ func (s *Provisioning) deleteBy(ctx context.Context, u chat.UserID, deletion fun
 	}
 	err = s.unlessLastAdmin(ctx, u, func(ctx context.Context) error {
 		if err := s.deleteDuplicate(ctx, u, deletion); err != nil {
+			return err
+		}
+		if err := s.rememberIdentities(ctx, u); err != nil {
 			return err
 		}
 		_, err := s.do(ctx, opDelete, string(u), deletion(u))

@@ -189,23 +189,6 @@ func errNamesIdentity(identity, account chat.UserID) error {
 	return chat.E(opLink, chat.Conflict, fmt.Sprintf("%s signs in to the account %s; name that account instead", identity, account), nil)
 }
 
-// DeletedAccountOf returns the deleted account to which an identity was linked, or an account that does not exist. Deletion removes the
-// identity from the account, so this relies on the handle, which may be left over from an earlier link. Name the result, but do not act on it.
-func (s *Access) DeletedAccountOf(ctx context.Context, identity chat.UserID) (none user.Known, err error) {
-	if !s.mayBeIdentity(identity) || s.deps.Store.Level() < fsm.Level8 {
-		return none, nil
-	}
-	holder, err := ask(ctx, s.backend, user.HandleQuery{Handle: user.IdentityHandle(identity)})
-	if err != nil || holder == "" {
-		return none, err
-	}
-	known, err := s.account(ctx, holder)
-	if err != nil || known.Flags&user.Deleted == 0 {
-		return none, err
-	}
-	return known, nil
-}
-
 // followToken makes a user's token that was signed with the auth secret for a linked identity act as the account, like a provider's token.
 // The account's row must then confirm the link, so a cached result grants nothing. The rights of operators come from the token alone.
 func (s *Access) followToken(p auth.Principal) auth.Principal {

@@ -99,6 +99,7 @@ var identityCases = map[string]identityCase{
 	"GET search ?q":                         acts(`tom GET search?conv=CONV&q=CONV+from:ID`, "", "", addAccount, accountSays),
 
 	"GET admin/users ?user":          acts(`root GET admin/users?user=ID`, "", ""),
+	"GET admin/users ?q":             acts(`root GET admin/users?q=ID`, "", ""),
 	"GET admin/users/sessions ?user": acts(`root GET admin/users/sessions?user=ID`, "", `"device"`),
 	"GET admin/users/sign-ins ?user": acts(`root GET admin/users/sign-ins?user=ID`, "", "sso_linked"),
 	"GET admin/export ?user":         acts(`root GET admin/export?user=ID`, "", `"text":"CONV"`, addAccount, accountSays),

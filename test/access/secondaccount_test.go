@@ -34,6 +34,8 @@ func TestTwoNamesOfALinkedPerson(t *testing.T) {
 		"tokens of the application":             signTokenForIdentity,
 		"exports and the audit log":             exportBothAccounts,
 		"erasure after deletion":                eraseDeletedByIdentity,
+		"a deleted person's second account":     eraseSecondAccountOfDeleted,
+		"an identity that is only approved":     nameApprovedIdentity,
 		"search and incoming webhooks":          findAndMention,
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -186,6 +188,26 @@ func eraseDeletedByIdentity(p *person) {
 	p.do(`root POST admin/users/delete {"user":"ACCOUNT"}`)
 	p.check(false, erase, "ACCOUNT")
 	p.do(`root POST admin/users/delete {"user":"ACCOUNT","erase":true}`, erase)
+}
+
+func eraseSecondAccountOfDeleted(p *person) {
+	p.do(addByIdentity, `ID POST conversations/CONV/messages {"text":"old"}`)
+	p.link()
+	p.do(`root POST admin/users/delete {"user":"ACCOUNT"}`)
+	p.check(true, "root GET admin/export?user=ACCOUNT", `"user":"ID"`)
+	p.check(true, "root GET admin/users?user=ID", `!"erasure"`)
+	p.do(`root POST admin/users/delete {"user":"ACCOUNT","erase":true}`)
+	p.check(true, "root GET admin/users?user=ID", `"erasure"`)
+}
+
+// nameApprovedIdentity uses an identity that has never signed in.
+func nameApprovedIdentity(p *person) {
+	p.do(`tom GET users/ID-new`, `root POST admin/users/link-sso {"users":[{"user":"ACCOUNT","to":"ID-new"}]}`)
+	p.check(false, `root POST admin/users/delete {"user":"ID-new","erase":true}`, "ACCOUNT")
+	p.check(false, `tom frame {"type":"send","to":"ID-new","text":"hello"}`, "ACCOUNT")
+	p.check(false, `ID-new GET me`, "ACCOUNT")
+	p.do(`tom POST conversations/CONV/members {"changes":[{"user":"ID-new","role":"writer"}]}`)
+	p.check(true, listMembers, "ACCOUNT")
 }
 
 func findAndMention(p *person) {

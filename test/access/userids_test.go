@@ -33,7 +33,7 @@ var otherStrings = map[string]string{
 		POST email/verification to, POST email/reset to, POST email/invitation to, POST admin/email/test to, POST admin/invitations/email to,
 		POST admin/transfer to, POST admin/scim/map group, POST admin/scim/unmap group, POST /hooks/{conv}/{secret} username,
 		GET channels ?q, GET admin/channels ?q, GET admin/scim/groups ?q`,
-	"text that is matched against names":                       `GET people ?q, GET conversations/{conv}/members ?q, GET admin/users ?q`,
+	"text that is matched against names":                       `GET people ?q, GET conversations/{conv}/members ?q`,
 	"a cursor from the previous response":                      `GET contacts ?after, GET conversations/{conv}/restrictions ?after, GET admin/users/import ?after`,
 	"the server ignores it":                                    `POST scheduled failure.args.user, PUT scheduled/{id} failure.args.user`,
 	"it is resolved like any mention when the message is sent": `POST scheduled mentions, PUT scheduled/{id} mentions`,
