@@ -73,6 +73,9 @@ type linkPlan struct {
 
 // LinkAccount links an account on behalf of an administrator. Unless its identity has signed in before, the account waits for that.
 func (s *Provisioning) LinkAccount(ctx context.Context, by auth.Principal, t LinkTarget, o LinkOptions) (LinkOutcome, error) {
+	if err := s.access.RejectIdentity(ctx, t.User); err != nil {
+		return LinkOutcome{User: t.User}.settle(err)
+	}
 	i, err := s.directory.Imported(ctx, t.User)
 	if err != nil {
 		return LinkOutcome{User: t.User}, err
@@ -289,8 +292,11 @@ func (s *Provisioning) noteDuplicate(ctx context.Context, u, identity chat.UserI
 
 // UnlinkAccount undoes [Provisioning.LinkAccount] or [Provisioning.LinkOwn] on behalf of an administrator.
 func (s *Provisioning) UnlinkAccount(ctx context.Context, by auth.Principal, t LinkTarget, o LinkOptions) (LinkOutcome, error) {
-	known, err := s.account(ctx, t.User)
 	out := LinkOutcome{User: t.User, State: LinkUndone}
+	if err := s.access.RejectIdentity(ctx, t.User); err != nil {
+		return out.settle(err)
+	}
+	known, err := s.account(ctx, t.User)
 	if err != nil {
 		return out, err
 	}

@@ -28,6 +28,11 @@ func names(step string, before ...string) identityCase {
 	return identityCase{before: before, step: step, names: true}
 }
 
+// skips is like names for a request about many users, which succeeds with a note for each.
+func skips(step string) identityCase {
+	return identityCase{step: step, want: "the account ACCOUNT; name that account instead"}
+}
+
 func acts(step, then, want string, before ...string) identityCase {
 	return identityCase{before: before, step: step, then: then, want: want}
 }
@@ -109,6 +114,8 @@ var identityCases = map[string]identityCase{
 	"POST admin/users/delete user":           names(`app POST admin/users/delete {"user":"ID","erase":true}`),
 	"POST admin/users/guest user":            names(`app POST admin/users/guest {"user":"ID","guest":true}`),
 	"POST admin/users/reset user":            names(`root POST admin/users/reset {"user":"ID","ticket":true}`),
+	"POST admin/users/link-sso users.user":   skips(`root POST admin/users/link-sso {"users":[{"user":"ID"}]}`),
+	"POST admin/users/unlink-sso users.user": skips(`root POST admin/users/unlink-sso {"users":[{"user":"ID"}]}`),
 	"POST admin/users/link user":             names(`root POST admin/users/link {"user":"ID"}`),
 	"POST admin/users/admin user":            names(`root POST admin/users/admin {"user":"ID","admin":false}`),
 	"POST admin/users/two-factor/reset user": names(`root POST admin/users/two-factor/reset {"user":"ID"}`),

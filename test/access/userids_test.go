@@ -40,8 +40,7 @@ var otherStrings = map[string]string{
 	"it must be a member, including a second account, and is signed": `
 		POST conversations boxes.for, POST conversations/{conv}/keys boxes.for, frame create boxes.for, frame key boxes.for`,
 	"the caller is anonymous, and must not learn the account": `POST register user, POST login user, POST login/challenge user, POST admin/observe user`,
-	"it manages the link itself": `
-		POST admin/users/link-sso users.user, POST admin/users/link-sso users.to, POST admin/users/unlink-sso users.user, POST admin/users/unlink-sso users.to`,
+	"it is the identity to link":                              `POST admin/users/link-sso users.to, POST admin/users/unlink-sso users.to`,
 }
 
 // schemaDocument is a decoded OpenAPI or AsyncAPI document.
