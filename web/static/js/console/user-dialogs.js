@@ -8,13 +8,14 @@ import { FormDialog, InfoDialog } from "../ui/dialog.js";
 import { Field } from "../ui/field.js";
 import { CreateKey } from "./api-keys.js";
 import { nodes } from "./auth.js";
-import { action, channelURL, Checkbox, Choice, Command, confirms, facts, hasLevel4, ltr, Secret, staysOpen } from "./components.js";
+import { action, channelURL, Checkbox, Choice, Command, confirms, ErrorNote, facts, hasLevel4, ltr, Secret, sentences, staysOpen } from "./components.js";
 import { dateOf } from "./format.js";
 import { GuestChannels } from "./guest-channels.js";
 import { permissionList } from "./permissions.js";
 import { hasTwoFactor } from "./security.js";
 import { Sessions } from "./sessions.js";
 import { SignInHistory } from "./sign-in-history.js";
+import { linkFacts, LinkNotes, ResetWarning, useLink } from "./sso-link.js";
 
 const signInMethods = { account: t("common.password"), bot: t("consoleKeys.apiKey"), token: t("consoleUsers.noPassword") };
 const accountRoles = { user: t("common.member"), operator: t("consoleUsers.operator"), admin: t("consoleUsers.administrator") };
@@ -46,12 +47,14 @@ const signOutWarning = html`<p class="note bad">${t("consoleUsers.ownAccountWarn
 export function UserDetails({ account: u, call, status, own, onDone, may, ask, onClose }) {
   const step = (text, Dialog, look = "") => action(text, () => ask(Dialog, { ...u, own, onDone }), look);
   const [bot, full] = [u.kind === "bot", may()];
+  const { link, failure } = useLink(call, status, u.user);
+  const mayGetPassword = !u.sso || (!!link?.identity && !u.user.includes(":")); // an ID with a provider's prefix is no username
   const steps = !u.deleted && [
     (u.kind !== "token" || u.sso) && step(bot ? t("consoleKeys.listAction") : t("consoleUsers.sessionsAction"), Sessions),
     full && status.level >= 8 && step(t("consoleHistory.action"), SignInHistory),
     full && bot && !u.disabled && step(t("consoleKeys.createAction"), CreateKey),
     full && u.kind === "account" && step(t("consoleUsers.resetAction"), ResetPassword),
-    full && u.kind === "token" && !u.sso && step(t("consoleUsers.firstPasswordAction"), ResetPassword),
+    full && u.kind === "token" && mayGetPassword && step(t("consoleUsers.firstPasswordAction"), ResetPassword),
     full && u.two_factor && step(t("consoleSecurity.resetAction"), ResetTwoFactor),
     full && !bot && step(t("consoleUsers.changeRoleAction"), ChangeRole),
     full && step(u.disabled ? t("consoleUsers.enableAction") : t("consoleUsers.disableAction"), Disable),
@@ -63,11 +66,13 @@ export function UserDetails({ account: u, call, status, own, onDone, may, ask, o
       u.email && [t("consoleUsers.email"), ltr(u.email)],
       [t("console.role"), roleOf(u)],
       full && u.guest && [t("consoleChannels.title"), html`<${GuestChannels} call=${call} user=${u.user} onOpen=${onClose} />`],
-      [t("consoleUsers.signInMethod"), signInMethodOf(u)],
+      [t("consoleUsers.signInMethod"), link?.identity && u.kind === "account" ? t("consoleLink.ssoAndPassword") : signInMethodOf(u)],
+      ...(u.deleted ? [] : linkFacts(link)),
       hasTwoFactor(status) && [t("twoFactor.title"), twoFactorOf(u)],
       [t("console.created"), u.created_ms ? dateOf(u.created_ms) : "–"],
       [t("console.status"), statusOf(u)],
     ])}
+    ${!u.deleted && html`<${LinkNotes} user=${u.user} link=${link} failure=${failure} />`}
     <div class="steps">${steps}${full && u.deleted && !u.erasure && step(t("consoleUsers.eraseAction"), Delete, "bad")}</div></>`;
 }
 
@@ -144,31 +149,40 @@ function Delete({ status, call, user, deleted, own, onDone, onClose }) {
 }
 
 // Creates a single-use link, which the administrator then sends to the user.
-function CreateLink({ title, kind, create, children, onClose }) {
+function CreateLink({ title, kind, create, disabled, children, onClose }) {
   const [link, setLink] = useState(null);
   const run = async () => {
     setLink(`${nodes.current}/#${kind}=${encodeURIComponent(await create())}`);
     await staysOpen();
   };
-  if (!link) return html`<${FormDialog} title=${title} button=${t("consoleUsers.createLink")} onClose=${onClose} run=${run}>${children}</>`;
+  if (!link) {
+    return html`<${FormDialog} title=${title} button=${t("consoleUsers.createLink")} disabled=${disabled} onClose=${onClose} run=${run}>${children}</>`;
+  }
   return html`<${InfoDialog} title=${t("consoleUsers.shareLink")} onClose=${onClose}><p>${t("consoleUsers.singleUse")}</p>
     <${Secret} label=${t("consoleUsers.link")} value=${link} /></>`;
 }
 
 // It also gives a first password to a user who has none, such as an imported one.
-const ResetPassword = ({ call, user, kind, two_factor: twoFactor, onClose }) =>
-  html`<${CreateLink} title=${kind === "token" ? t("consoleUsers.firstPasswordTitle", { user }) : t("consoleUsers.resetTitle", { user })}
-    kind="reset" onClose=${onClose}
-    create=${async () => (await call("POST", "users/reset", { user, ticket: true })).ticket}>
+function ResetPassword({ call, status, user, kind, two_factor: twoFactor, onClose }) {
+  const { link, failure } = useLink(call, status, user); // without it, the dialog could leave out its warning
+  const [exception, setException] = useState(false);
+  return html`<${CreateLink} title=${kind === "token" ? t("consoleUsers.firstPasswordTitle", { user }) : t("consoleUsers.resetTitle", { user })}
+    kind="reset" disabled=${!link} onClose=${onClose}
+    create=${async () => (await call("POST", "users/reset", { user, ticket: true, sso_exception: exception || undefined })).ticket}>
+    <${ErrorNote} text=${failure} />
+    ${link?.rejected && html`<p class="note bad">${sentences([t("consoleLink.rejected"), t("consoleLink.letsBackIn")])}</p>`}
+    ${link?.identity && html`<${ResetWarning} user=${user} link=${link} status=${status} exception=${exception} onToggle=${setException} />`}
     <p>${kind === "token" ? t("consoleUsers.firstPasswordEffect", { user }) : t("consoleUsers.resetEffect", { user })}</p>
     ${server.email && kind !== "token" && html`<p>${t("consoleUsers.resetAddresses", { user })}</p>`}
     ${twoFactor && html`<p>${t("consoleSecurity.passwordResetNote")}</p>`}
-    <${Command}>user reset ${user} --link</></>`;
+    <${Command}>user reset ${user} --link${exception && " --sso-exception"}</></>`;
+}
 
-const ResetTwoFactor = ({ call, user, own, onDone, onClose }) =>
+const ResetTwoFactor = ({ call, user, sso, own, onDone, onClose }) =>
   html`<${FormDialog} title=${t("consoleSecurity.resetTitle", { user })} button=${t("consoleSecurity.reset")} danger onClose=${onClose}
     run=${() => call("POST", "users/two-factor/reset", { user }).then(onDone)}>
-    <p>${t("consoleSecurity.resetEffect", { user })}</p>${own ? signOutWarning : html`<p>${t("consoleUsers.signOutEffect", { user })}</p>`}
+    <p>${sso ? t("consoleSecurity.resetEffectSSO", { user }) : t("consoleSecurity.resetEffect", { user })}</p>
+    ${own ? signOutWarning : html`<p>${t("consoleUsers.signOutEffect", { user })}</p>`}
     <${Command}>user reset-two-factor ${user}</></>`;
 
 const invitationDays = 3;

@@ -1,4 +1,5 @@
 import { html, useState } from "../ui/view.js";
+import { hasProviders } from "../auth/sso.js";
 import { t } from "../i18n/translate.js";
 import { CreateKey } from "./api-keys.js";
 import { action, Card, Choice, ErrorNote, hasLevel4, ltr, named, SearchField, table } from "./components.js";
@@ -7,6 +8,7 @@ import { channelLinks } from "./guest-channels.js";
 import { guestTag } from "./guest-tag.js";
 import { Pager, pageSize, usePages, withQuery } from "./paging.js";
 import { hasTwoFactor } from "./security.js";
+import { hasLinking, UnlinkedReason, unlinkedTag } from "./sso-link.js";
 import { Invite, roleOf, signInMethodOf, statusOf, twoFactorOf, UserDetails } from "./user-dialogs.js";
 
 const filters = {
@@ -51,8 +53,11 @@ export function Users({ cluster: { call, status, access }, ask }) {
     full
       ? action(t("consoleUsers.manageAction"), () => open(u), "bare", t("consoleUsers.manageLabel", { user: u.user }))
       : action(t("consoleUsers.viewAction"), () => open(u), "bare", t("consoleUsers.viewLabel", { user: u.user }));
+  const linkNote = (u) =>
+    filter === "unlinked" && u.awaits_sso ? html`<${UnlinkedReason} key=${u.user} call=${call} status=${status} user=${u.user} />` : unlinkedTag(u);
+  const offered = { ...filters, ...(hasProviders && hasLinking(status) && { unlinked: t("consoleLink.unlinked") }) };
   const list = table(page?.users ?? [], [
-    [t("consoleUsers.user"), (u) => named(u.name, u.user, guestTag(u.guest)), "wrap"],
+    [t("consoleUsers.user"), (u) => [named(u.name, u.user, guestTag(u.guest)), linkNote(u)], "wrap"],
     ...(full && indexed ? [emailColumn] : []),
     full && filter === "guests" ? managesColumn : [t("console.role"), roleOf, "lo"],
     full && filter === "guests" ? defaultsColumn : [t("consoleUsers.signInMethod"), signInMethodOf, "lo"],
@@ -68,7 +73,7 @@ export function Users({ cluster: { call, status, access }, ask }) {
         action(t("consoleUsers.inviteAction"), () => ask(Invite), "")]}</header>
     <div class="lookup"><${SearchField} placeholder=${indexed ? searchable : t("common.username")}
         aria-label=${t("consoleUsers.search")} maxlength="200" value=${text} onInput=${(event) => setText(event.target.value)} />
-      ${indexed && html`<${Choice} aria-label=${t("consoleUsers.filter")} options=${filters} value=${filter} onChoose=${setFilter} />`}
+      ${indexed && html`<${Choice} aria-label=${t("consoleUsers.filter")} options=${offered} value=${filter} onChoose=${setFilter} />`}
       ${page && html`<span class="soft">${t("consoleUsers.accountCount", { count: page.total })}</span>`}</div>
     <${ErrorNote} text=${pages.error} />
     ${page && html`<${Card}>${page.users.length ? list : html`<p class="soft" role="status">${none}</p>`}</>`}
