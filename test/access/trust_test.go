@@ -36,12 +36,12 @@ erasure              -     -       -      -      -      -    -    -    -       -
 
 sso-sign-out         -     -       -      -      -      -    -    app  user    .     user   user   user     user       admin  user      admin
 sso-logout           -     -       -      -      -      -    -    app  user    .     user   user   user     user       admin  user      admin
-sso-removal          -     -       -      -      -      -    -    app  -       .     inert  -      team     -          admin  -         admin
-sso-later-removal    -     -       -      -      -      -    -    app  -       .     inert  -      team     -          admin  -         admin
+sso-removal          -     -       -      -      -      -    -    app  -       .     inert  -      team     -          admin  -         -
+sso-later-removal    -     -       -      -      -      -    -    app  -       .     inert  -      team     -          admin  -         -
 sso-demoted-removal  -     -       -      -      -      -    -    app  -       .     inert  -      team     -          admin  -         -
-sso-scim-expired     -     -       -      -      -      -    -    app  -       .     inert  -      team     -          admin  active    admin
-sso-require          -     -       -      -      -      -    -    app  -       .     inert  -      -        -          admin  -         admin
-sso-signed-in-again  -     -       -      -      -      -    -    app  back    .     back   back   team     back       admin  back      admin
+sso-scim-expired     -     -       -      -      -      -    -    app  -       .     inert  -      team     -          admin  active    -
+sso-require          -     -       -      -      -      -    -    app  -       .     inert  -      -        -          admin  -         -
+sso-signed-in-again  -     -       -      -      -      -    -    app  back    .     back   back   team     back       admin  back      -
 sso-timeout          -     -       -      -      -      -    -    app  -       .     outage outage outage   outage     admin  outage    admin
 sso-scim             -     -       -      -      -      -    -    -    -       .     -      -      -        -          admin  -         -
 sso-scim-reactivated -     -       -      -      -      -    -    back back    .     back   -      -        -          admin  -         -
