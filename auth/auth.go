@@ -64,7 +64,7 @@ type Principal struct {
 	Guest bool
 	// Provisional is true if Guest is set only because the user's account cannot be read right now.
 	Provisional bool
-	// Identity is the user ID in an identity provider's token, if that is linked to the account User.
+	// Identity is the user ID in an identity provider's token, if that is linked to the account User; see also [Verifier.MayMove].
 	Identity chat.UserID
 
 	stray   bool // whether the token has an audience although none is configured
@@ -101,6 +101,9 @@ type Verifier struct {
 	// AccountOf, if set, returns the account to which the user of an [Issuer] is linked, or else that user. The result is cached with the
 	// token until the account is rejected. Set it before the first call to Verify.
 	AccountOf func(context.Context, chat.UserID) (chat.UserID, error)
+	// MayMove, if set, reports whether the user of an [Issuer] could later be linked to another provider. Their token then has an Identity
+	// even without a link, so that Current can tell it from the application's tokens.
+	MayMove func(chat.UserID) bool
 	// Untimely, if set, is called for a correctly signed token that has expired or, if early is true, is not valid yet. If the local clock
 	// may be at fault, it returns the error to report instead. Set it before the first call to Verify.
 	Untimely func(early bool) error
@@ -201,7 +204,7 @@ func (v *Verifier) Verify(token string) (Principal, error) {
 			p.Guest = true
 			return p, err
 		}
-		if account != p.User {
+		if account != p.User || v.MayMove != nil && v.MayMove(account) {
 			p.Identity = p.User
 			p.User = account
 		}

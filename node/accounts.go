@@ -36,7 +36,7 @@ func (n *base) startAccounts(sockets *session.Registry) {
 	n.manageCache("avatars", avatars)
 	n.verifier.Current, n.verifier.Confine, n.verifier.Kept = n.startTokenOnboarding(), n.accounts.ConfineBearer, n.accounts.KeyKept
 	n.verifier.UserOfAddress = n.accounts.UserOfAddress
-	n.verifier.AccountOf = n.accounts.AccountForToken
+	n.verifier.AccountOf, n.verifier.MayMove = n.accounts.AccountForToken, n.accounts.MayMove
 	n.background("session watcher", func(ctx context.Context) { n.accounts.Watch(ctx, sockets) })
 	n.background("token user checks", n.accounts.LookAtUsers)
 	n.background("two-factor policy load", n.accounts.LoadFactorPolicy)

@@ -13,7 +13,7 @@ const ApprovalLifeMS = 90 * 24 * 3600_000
 // Approval is an [IdentityLink] that an administrator wants, and that takes effect when the identity first signs in. Until then, the
 // person signs in as before, so a wrong address or identity locks nobody out.
 //
-// It has an Address, an Identity or both. SCIM adds the Identity when it presents the Address, and manages the account from then on.
+// It has an Address, an Identity or both. SCIM adds the Identity when it presents the Address.
 type Approval struct {
 	Address  string      // the provider's prefix and an email address
 	Identity chat.UserID // a deleted account keeps only the prefix
@@ -29,7 +29,7 @@ type Approval struct {
 // Miss is the reason why an identity was not linked to the account that awaited its address.
 type Miss uint8
 
-// The values of [Miss]. The last two end the approval of the address, which would otherwise pass to its next owner.
+// The values of [Miss]. MissConflict and MissInactive end the approval of the address, which would otherwise pass to its next owner.
 const (
 	MissUnverified Miss = iota + 1 // the provider has not verified the address
 	MissOther                      // the identity has the account's address, but the approval names another one
@@ -53,7 +53,7 @@ func (a Approval) Exists() bool { return a.Address != "" || a.Identity != "" }
 
 // Awaits returns the Address, or "" if a miss has ended its approval.
 func (a Approval) Awaits() string {
-	if a.Miss >= MissConflict {
+	if a.Miss == MissConflict || a.Miss == MissInactive {
 		return ""
 	}
 	return a.Address
@@ -134,10 +134,5 @@ func (in *change) setApproval(c SetApproval) (fsm.Result, error) {
 		in.Linked = IdentityLink{}
 	}
 	in.Approval = is
-	if was.Identity != "" && is.Identity == "" { // SCIM may have described the wrong person
-		if err := in.forgetProvider(was.From != ""); err != nil {
-			return fsm.Result{}, err
-		}
-	}
 	return in.keep()
 }

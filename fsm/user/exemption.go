@@ -38,15 +38,19 @@ func (in *change) setExempt(c SetExempt) (fsm.Result, error) {
 	return in.keep()
 }
 
-// followsProvider reports whether a provider's rejection ends every way into the account. An unlinked account with a plain name does not,
-// because it may have had its password before an issuer without a prefix was configured.
+// BelongsToProvider reports whether an account can have a password only through an administrator. An unlinked account with a plain name
+// may have had its own before an issuer without a prefix was configured.
+func (a *Account) BelongsToProvider() bool { return a.Linked.Identity != "" || !ValidName(a.User) }
+
+// followsProvider reports whether a provider's rejection ends every way into the account.
 func (in *change) followsProvider() bool {
-	ownedByProvider := in.Linked.Identity != "" || !ValidName(in.User)
-	return in.Level >= fsm.Level9 && ownedByProvider && !in.Exempt
+	return in.Level >= fsm.Level9 && in.BelongsToProvider() && !in.Exempt
 }
 
-// endOtherWaysIn suspends the password, and ends the sessions and sign-in links that no provider checks, once the provider has rejected
-// the user's last SSO sign-in. The caller writes the account.
+func (in *change) hasPasswordFromReset() bool { return in.Password != "" && in.followsProvider() }
+
+// endOtherWaysIn suspends the password, and ends the sessions and sign-in links that no provider checks, once the user's last SSO
+// sign-in has ended at the provider. The caller writes the account.
 func (in *change) endOtherWaysIn() error {
 	if !in.followsProvider() {
 		return nil

@@ -17,8 +17,12 @@ import (
 // This row decides. The handles that lead to it are only indexes, and may be left over from an earlier link.
 type IdentityLink struct {
 	Identity chat.UserID // a deleted account keeps only the prefix
-	Former   chat.UserID // likewise; the identity at the provider from which the account has moved; feature level 9
 	SinceMS  int64
+
+	// Former is the identity at the provider from which the account has moved. It equals the account's own ID if that provider created the
+	// account. A deleted account keeps only the prefix. Feature level 9.
+	Former        chat.UserID
+	FormerAddress string // the email address that the former provider had supplied
 
 	// Feature level 8 stores an [Approval] here; see [Account.Approved].
 	Awaits  string
@@ -40,6 +44,7 @@ func (l *IdentityLink) Walk(f *fsm.Codec) {
 	fsm.Text(f, 6, &l.Password)
 	fsm.Bool(f, 7, &l.Admin)
 	fsm.Text(f, 8, &l.Former)
+	fsm.Text(f, 9, &l.FormerAddress)
 }
 
 // IdentityHandle returns the handle that leads from an identity to its account. It is a hash, because it outlasts the account.
@@ -71,13 +76,17 @@ func (a *Account) ProviderID() chat.UserID { return cmp.Or(a.Linked.Identity, a.
 // ProviderPrefix returns the part of a user ID that identifies the user's identity provider, or "" if the ID has no prefix.
 func ProviderPrefix(u chat.UserID) chat.UserID { return u[:strings.IndexByte(string(u), ':')+1] }
 
-// TokenCredential identifies the credential of a token without a session. The identity is "" unless the token reaches u through a link.
+// TokenCredential identifies the credential of a token without a session. The identity is "" unless a provider has issued the token.
+// Below feature level 9, it is also "" if it equals u.
 func TokenCredential(u, identity chat.UserID) SessionID {
 	return SessionID{User: u, Device: chat.DeviceID(identity)}
 }
 
 // AcceptsToken reports whether the account's link permits a [TokenCredential]. A provider's token cannot show a second factor.
 func (a *Account) AcceptsToken(id SessionID) bool {
+	if id.Device != "" && chat.UserID(id.Device) == id.User {
+		return a.Linked.Identity == ""
+	}
 	return id.Device == "" || chat.UserID(id.Device) == a.Linked.Identity && !a.TwoFactor
 }
 
@@ -168,22 +177,22 @@ func (in *change) linkIdentity(c LinkIdentity) (fsm.Result, error) {
 
 // beginLink makes an identity the only way into the account.
 func (in *change) beginLink(identity, from chat.UserID) (fsm.Result, error) {
-	link := in.Linked
-	if link.Identity == "" { // after a move, these still describe the account before its first link
-		link = IdentityLink{SinceMS: in.TimeMS, Admin: in.Flags&Admin != 0}
-	}
-	if ProviderPrefix(from) != ProviderPrefix(identity) { // otherwise SCIM has only corrected the identity
-		link.Former = from
-	}
-	link.Identity, link.Epoch, link.Password = identity, in.Epoch, cmp.Or(in.Password, link.Password)
-	in.Linked, in.Approval, in.Password, in.Exempt = link, Approval{}, "", false
-
 	var described Identity
 	var err error
 	if in.Level >= fsm.Level9 { // it says which rights a provider may take back
 		described, _, err = find[Identity](in.W, in.key(kindIdentity, ""))
 	}
 	described.Known = true // from now on, no email resets the password
+
+	link := in.Linked
+	if link.Identity == "" { // after a move, these still describe the account before its first link
+		link = IdentityLink{SinceMS: in.TimeMS, Admin: in.Flags&Admin != 0}
+	}
+	if from != "" && ProviderPrefix(from) != ProviderPrefix(identity) { // within one provider, SCIM has only corrected the identity
+		link.Former, link.FormerAddress = from, described.Address
+	}
+	link.Identity, link.Epoch, link.Password = identity, in.Epoch, cmp.Or(in.Password, link.Password)
+	in.Linked, in.Approval, in.Password, in.Exempt = link, Approval{}, "", false
 	if err == nil {
 		err = in.endTrust(identityLinked, "")
 	}
@@ -253,23 +262,23 @@ func (in *change) unlinkIdentity(c UnlinkIdentity) (fsm.Result, error) {
 			err = errors.Join(err, in.W.Delete(in.key(kindAddress, a.Address)))
 		}
 	}
-	if err = errors.Join(err, in.endTrust(identityUnlinked, ""), in.dropLinks(""), in.forgetProvider(was.Former != "")); err != nil {
+	if err = errors.Join(err, in.endTrust(identityUnlinked, ""), in.dropLinks(""), in.forgetProvider(was)); err != nil {
 		return fsm.Result{}, err
 	}
 	return in.keep()
 }
 
-// forgetProvider deletes what a provider has said about the user. If another provider remains, only the address goes, because it receives
-// the user's notices.
-func (in *change) forgetProvider(anotherRemains bool) error {
+// forgetProvider deletes what the provider of a link has said about the user. If the account returns to a former provider, only an
+// address goes that the former one had not supplied, because it receives the user's notices.
+func (in *change) forgetProvider(link IdentityLink) error {
 	key := in.key(kindIdentity, "")
-	if !anotherRemains {
+	if link.Former == "" {
 		return in.W.Delete(key)
 	}
 	described, _, err := find[Identity](in.W, key)
-	if err != nil {
+	if err != nil || described.Address == link.FormerAddress {
 		return err
 	}
-	described.Known, described.Address = true, ""
+	described.Address = ""
 	return set(in.W, key, fsm.Write(nil, described))
 }

@@ -117,6 +117,24 @@ func TestRestoreRepeatsLinksAndTheirUndoing(t *testing.T) {
 	}
 }
 
+// After the restore point, SCIM has added the identity to an approval. The restored account must still await its address.
+func TestRestoreKeepsAnApprovalThatHasProgressed(t *testing.T) {
+	then, later := linkableAnn(t), linkableAnn(t)
+	for l, identity := range map[*log]chat.UserID{then: "", later: "staff:1"} {
+		l.do(fsm.RaiseLevel{To: fsm.Level9}, chat.OK)
+		l.do(user.SetApproval{User: "ann", Approval: user.Approval{Address: "staff:a@b", Identity: identity}}, chat.OK)
+	}
+	c := user.Comparison{Then: then.rows, Later: later.rows, ThenGroup: group, LaterGroup: group, Slots: new(shard.SlotSet)}
+	c.Slots.Add(shard.SlotOf("ann"))
+	c.Repeat = func(what string, cmd fsm.Command) error {
+		t.Errorf("the restore revokes %s with %T", what, cmd)
+		return nil
+	}
+	if err := c.Accounts(); err != nil {
+		t.Fatal(err)
+	}
+}
+
 func waysIn(a *user.Account) [4]string {
 	return [4]string{a.Password, a.Linked.Password, string(a.Linked.Identity), string(a.Linked.Former)}
 }

@@ -21,13 +21,20 @@ func (c Comparison) unlinked(then *Known, later *Account) error {
 	was, is := then.Approved(), later.Approved()
 	switch {
 	case !was.Exists(), was.Awaits() == is.Awaits() && was.Identity == is.Identity:
+	case was.Identity == "" && was.Awaits() == is.Awaits(): // SCIM has only added the identity
 	case was.Identity != "" && was.Identity == later.Linked.Identity: // it has taken effect
 	case then.Approval.Exists():
 		commands = append(commands, SetApproval{User: then.User})
 	default:
 		commands = append(commands, UnlinkIdentity{User: then.User})
 	}
-	if link := then.Linked; link.Identity != "" && link.Identity != later.Linked.Identity {
+	level, err := fsm.ReadLevel(c.Then, c.ThenGroup)
+	if err != nil {
+		return err
+	}
+	link := then.Linked
+	hasOnlyMoved := link.Identity == later.Linked.Former && level >= fsm.Level9 // [Comparison.linked] repeats that
+	if link.Identity != "" && link.Identity != later.Linked.Identity && !hasOnlyMoved {
 		commands = append(commands, UnlinkIdentity{User: then.User, Identity: link.Identity})
 		switch {
 		case link.Former == then.User, link.Former != "" && link.Former == later.Linked.Identity:

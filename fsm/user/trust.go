@@ -101,6 +101,11 @@ func (in *change) endTrust(e event, named string) error {
 	case everyOne:
 		err = errors.Join(err, in.endSessions("", keepChecking))
 	}
+	if e == unconfirmed && in.hasPasswordFromReset() && err == nil { // no check would notice a later removal
+		if err = in.endOtherWaysIn(); err == nil {
+			_, err = in.keep()
+		}
+	}
 	if effect.addresses != 0 {
 		err = errors.Join(err, in.unverify(effect.addresses, s.Epoch, named))
 	}

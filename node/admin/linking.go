@@ -9,6 +9,7 @@ import (
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/service/account"
 )
 
@@ -56,10 +57,21 @@ func (a *admin) linkUsers(r *http.Request) (any, error) {
 		return nil, chat.E("link", chat.Invalid, "no entry of auth.issuers has a client_id; set up single sign-on first", nil)
 	case len(prefixes) == 1 && req.Prefix == "":
 		req.Prefix = prefixes[0]
+	case req.Prefix == "" && slices.Contains(prefixes, namedPrefix(req.Users)):
+		req.Prefix = namedPrefix(req.Users)
 	case !slices.Contains(prefixes, req.Prefix):
-		return nil, chat.E("link", chat.Invalid, fmt.Sprintf("prefix must be that of a provider with single sign-on: one of %q", prefixes), nil)
+		return nil, chat.E("link", chat.Invalid, fmt.Sprintf("prefix (--prefix) must be that of a provider with single sign-on: one of %q", prefixes), nil)
 	}
 	return a.changeLinks(r, req, a.Accounts.LinkAccount)
+}
+
+// namedPrefix returns the prefix that the identities of all targets share, or "".
+func namedPrefix(targets []account.LinkTarget) string {
+	prefix := string(user.ProviderPrefix(chat.UserID(targets[0].To)))
+	if slices.ContainsFunc(targets, func(t account.LinkTarget) bool { return !strings.HasPrefix(t.To, prefix) }) {
+		return ""
+	}
+	return prefix
 }
 
 // unlinkUsers also works for a provider that is no longer configured.

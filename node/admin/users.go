@@ -262,7 +262,7 @@ func (a *admin) resetUser(r *http.Request, req UserRequest) (any, error) {
 		return nil, err
 	}
 	answer := UserAnswer{User: req.User}
-	if answer.Warning, err = a.resetWarning(&known.Account, req.SSOException); err == nil {
+	if answer.Warning, err = a.resetWarning(r.Context(), &known.Account, req.SSOException); err == nil {
 		answer.Unverified, err = a.Accounts.SelfVerified(r.Context(), req.User)
 	}
 	switch {
@@ -287,9 +287,13 @@ func (a *admin) resetUser(r *http.Request, req UserRequest) (any, error) {
 }
 
 // resetWarning returns "" unless the user signs in with single sign-on. It fails for an exception that cannot be made.
-func (a *admin) resetWarning(u *user.Account, exception bool) (string, error) {
-	usesSSO := u.Linked.Identity != "" || !user.ValidName(u.User) && a.UsesSSO(u.User)
+func (a *admin) resetWarning(ctx context.Context, u *user.Account, exception bool) (string, error) {
+	described, err := a.Accounts.Identity(ctx, u.User)
+	isFromProvider := described.Known || !user.ValidName(u.User) // an issuer without a prefix matches every name
+	usesSSO := u.Linked.Identity != "" || isFromProvider && a.UsesSSO(u.User)
 	switch {
+	case err != nil:
+		return "", err
 	case !usesSSO && exception:
 		return "", chat.E("user", chat.Invalid, string(u.User)+" does not sign in with single sign-on yet: reset the password without an exception", nil)
 	case !usesSSO:

@@ -156,7 +156,7 @@ func (s *Access) liveWithin(p auth.Principal, life time.Duration) (verdict, erro
 	case v.live():
 	case p.Identity != "" && p.Secret:
 		return v, errTokenOfIdentity(p)
-	case p.Identity != "":
+	case p.Identity != "" && p.Identity != p.User:
 		return v, chat.E("authenticate", chat.Unauthenticated, "the linked account is disabled or has a second factor; use single sign-on instead of this token", nil)
 	case id.Epoch == 0:
 		return v, chat.E("authenticate", chat.Unauthenticated, "this account has been disabled or deleted", nil).WithReason(chat.ReasonAccountDisabled)

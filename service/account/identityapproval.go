@@ -3,6 +3,7 @@ package account
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"unicode"
 
@@ -56,7 +57,7 @@ func (s *Provisioning) AccountForSignIn(ctx context.Context, who Arrival) (chat.
 	case err != nil:
 		return "", err
 	case a.Linked.Identity == who.Identity && a.Epoch == a.Linked.Epoch: // a failure may have interrupted the linking
-		return a.User, s.replaceDuplicate(ctx, who.Identity, a.User)
+		return a.User, s.finishLink(ctx, who.Identity, a.User)
 	case a.User != who.Identity, who.Address == "":
 		return a.User, nil
 	}
@@ -106,15 +107,17 @@ func (s *Provisioning) checkMismapped(ctx context.Context, waiting *user.Account
 	if expected == "" {
 		return nil
 	}
-	described, err := s.directory.Identity(ctx, waiting.User)
+	roster := s.Roster(who.Prefix)
+	managing, err := roster.Read(ctx, user.RecordOf(waiting.User))
 	if err != nil {
 		return err
 	}
-	own, err := s.Roster(who.Prefix).Read(ctx, user.RecordOf(who.Identity))
+	own, err := roster.Read(ctx, user.RecordOf(who.Identity))
 	if err != nil {
 		return err
 	}
-	if len(own.Records) > 0 || described.Address != foldAddress(who.Address) {
+	hasAddress := func(l user.Record) bool { return foldAddress(l.Address) == foldAddress(who.Address) }
+	if len(own.Records) > 0 || !slices.ContainsFunc(managing.Records, hasAddress) {
 		return cannotLink("the account awaits %s, who is another person according to SCIM", expected)
 	}
 	s.deps.Log.WarnContext(ctx, "single sign-on and SCIM give one person different IDs; correct the SCIM mapping at the identity provider",
@@ -129,7 +132,7 @@ func (s *Provisioning) missUnverified(ctx context.Context, waiting *user.Account
 		return nil
 	}
 	reason := fmt.Errorf("the account %s awaits this user's email address, but the provider has not verified it (email_verified or xms_edov); "+
-		"add that claim, or run chatnode user link-sso %[1]s --to %s --apply", waiting.User, identity)
+		"add that claim, or if this is the right person, run chatnode user link-sso %[1]s --to %s", waiting.User, identity)
 	if err := s.noteMiss(ctx, waiting, identity, user.MissUnverified, reason); err != nil {
 		return err
 	}
@@ -162,7 +165,7 @@ func (s *Provisioning) noteMiss(ctx context.Context, waiting *user.Account, iden
 	return err
 }
 
-// approve stores an approval. If it names an identity, that identity's SCIM record and any unused account pass to u at once.
+// approve stores an approval. If it names an identity, that identity's SCIM record passes to u at once, and its own account is disabled.
 func (s *Provisioning) approve(ctx context.Context, u chat.UserID, a user.Approval) error {
 	if err := s.claimLinkHandles(ctx, u, a.Handles()...); err != nil {
 		return err

@@ -26,7 +26,10 @@ func cannotLink(format string, args ...any) error {
 	return chat.E(opLink, chat.Conflict, fmt.Sprintf(format, args...), nil)
 }
 
-var errIdentityTaken = cannotLink("another account is linked to this identity, or awaits it")
+var (
+	errIdentityTaken = cannotLink("another account is linked to this identity, or awaits it")
+	errNoSuchAccount = cannotLink("no account has this name")
+)
 
 // LinkOwn links the caller's account to an identity that the caller has proven. It reports whether that disables a duplicate.
 func (s *Provisioning) LinkOwn(ctx context.Context, who auth.Principal, identity chat.UserID, dryRun bool) (replaces bool, err error) {
@@ -44,10 +47,12 @@ func (s *Provisioning) LinkOwn(ctx context.Context, who auth.Principal, identity
 		return false, err
 	}
 	var duplicate user.Account
-	if expected := m.Account.Approval.Identity; expected != identity {
-		if duplicate, err = s.checkIdentity(ctx, who.User, identity, true); err == nil && expected != "" && !dryRun {
-			err = s.withdraw(ctx, &m.Account)
-		}
+	switch expected := m.Account.Approval.Identity; expected {
+	case "":
+		duplicate, err = s.checkIdentity(ctx, who.User, identity, true)
+	case identity:
+	default: // another identity would take the account away from the SCIM record that can deactivate it
+		err = cannotLink("an administrator has approved %s for this account; sign in with that identity, or ask them to correct it", expected)
 	}
 	replaces = duplicate.CreatedMS != 0
 	if err != nil || dryRun {
@@ -63,8 +68,6 @@ func (s backend) currentIdentity(m *user.Mailbox) chat.UserID {
 	switch {
 	case a.Linked.Identity != "":
 		return a.Linked.Identity
-	case a.Approval.Identity != "": // SCIM may have described the user since
-		return a.Approval.From
 	case m.Identity.Known && a.Password == "", prefix != "" && slices.Contains(s.deps.Issuers, prefix):
 		return a.User
 	}
@@ -75,7 +78,7 @@ func (s backend) currentIdentity(m *user.Mailbox) chat.UserID {
 func (s backend) checkLinkable(m *user.Mailbox, moves bool) error {
 	switch a := &m.Account; {
 	case a.CreatedMS == 0 || a.Flags&user.Deleted != 0:
-		return cannotLink("no account has this name")
+		return errNoSuchAccount
 	case a.Linked.Identity != "" && !moves:
 		return cannotLink("the account is already linked to %s; unlink it first", a.Linked.Identity)
 	case a.Flags&user.Disabled != 0:
@@ -145,6 +148,9 @@ func (s *Provisioning) checkRolesKept(ctx context.Context, u chat.UserID, duplic
 // link makes an identity the only way into an account.
 func (s *Provisioning) link(ctx context.Context, c user.LinkIdentity) error {
 	before, err := s.account(ctx, c.User)
+	if err == nil && before.Linked.Identity != "" && before.Linked.Identity != c.Identity {
+		err = s.rememberSecondAccounts(ctx, &before.Account)
+	}
 	if err == nil {
 		err = s.claimLinkHandles(ctx, c.User, user.IdentityHandle(c.Identity))
 	}
@@ -165,7 +171,17 @@ func (s *Provisioning) link(ctx context.Context, c user.LinkIdentity) error {
 	if err := s.keepIdentityOr(ctx, c.User, c.Identity, user.UnlinkIdentity{User: c.User, Identity: c.Identity}); err != nil {
 		return err
 	}
-	return s.replaceDuplicate(ctx, c.Identity, c.User)
+	return s.finishLink(ctx, c.Identity, c.User)
+}
+
+// finishLink follows the command that links an identity to the account u. It is safe to repeat.
+func (s *Provisioning) finishLink(ctx context.Context, identity, u chat.UserID) error {
+	if s.deps.Store.Level() >= fsm.Level9 { // storing the SCIM record again applies what [Roster.authorityOver] has held back
+		if err := s.moveRecord(ctx, identity, u, u); err != nil {
+			return err
+		}
+	}
+	return s.replaceDuplicate(ctx, identity, u)
 }
 
 // claimLinkHandles points handles at the account u, unless another account's row names one of them.
@@ -289,7 +305,16 @@ func (s *Provisioning) deleteDuplicate(ctx context.Context, u chat.UserID, delet
 	if err != nil || known.Flags&user.Deleted != 0 {
 		return err
 	}
-	for _, identity := range known.Identities() {
+	identities, err := s.access.IdentitiesOf(ctx, &known)
+	if err != nil {
+		return err
+	}
+	if unproven := known.Approval.Identity; unproven != "" && !slices.Contains(identities, unproven) { // this can be undone if it was mistyped
+		if err := s.disableDuplicate(ctx, unproven, true); err != nil {
+			return err
+		}
+	}
+	for _, identity := range identities {
 		if err := s.disableDuplicate(ctx, identity, true); err != nil {
 			return err
 		}

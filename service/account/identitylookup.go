@@ -75,6 +75,11 @@ func (s backend) mayBeLinked(u chat.UserID) bool {
 	return level >= fsm.Level9 || level == fsm.Level8 && user.ValidName(u)
 }
 
+// MayMove is the function of that name in [auth.Verifier].
+func (s *Access) MayMove(u chat.UserID) bool {
+	return s.deps.Store.Level() >= fsm.Level9 && s.mayBeIdentity(u)
+}
+
 // ProviderID returns [user.Account.ProviderID].
 func (s *Directory) ProviderID(ctx context.Context, u chat.UserID) (chat.UserID, error) {
 	if !s.mayBeLinked(u) {

@@ -100,7 +100,7 @@ func (s *Provisioning) LinkAccount(ctx context.Context, by auth.Principal, t Lin
 	if err != nil {
 		out, err := plan.settle(err)
 		if t.To == "" && a.Flags&user.Deleted == 0 {
-			out.addNote(s.explainWait(a.User, stored))
+			out.addNote(s.explainWait(a))
 		}
 		return out, err
 	}
@@ -146,13 +146,10 @@ func (s *Provisioning) existingLink(i *user.Imported, to, prefix string, moves b
 	switch {
 	case a.Flags&user.Deleted != 0:
 	case names(a.Approval.Identity) && (!moves || approvesFor(a, prefix)):
-		out.Identity, out.Pending, out.Note = a.Approval.Identity, true, s.explainWait(a.User, a.Approval)
+		out.Identity, out.Pending, out.Note = a.Approval.Identity, true, s.explainWait(a)
 		return out, func(ctx context.Context) error { return s.approve(ctx, a.User, a.Approval) }
 	case names(a.Linked.Identity) && !moves:
-		out.Identity = a.Linked.Identity
-		if a.Exempt {
-			out.Note = "has a password that outlasts a removal at the provider"
-		}
+		out.Identity, out.Note = a.Linked.Identity, explainLink(a)
 		link := user.LinkIdentity{SessionID: user.SessionID{User: a.User}, Identity: out.Identity}
 		return out, func(ctx context.Context) error { return s.link(ctx, link) }
 	}
@@ -174,7 +171,7 @@ func (s *Provisioning) planLink(ctx context.Context, i *user.Imported, to string
 			return cannotLink("the account %s awaits the same address; unlink it first", other.User)
 		}
 		if stored.Address == plan.approval.Address {
-			plan.addNote(s.explainWait(plan.User, stored))
+			plan.addNote(s.explainWait(&i.Account))
 		}
 		if stored.Awaits() == plan.approval.Address { // a renewal keeps the reason for the wait
 			plan.approval.Missed, plan.approval.Miss = stored.Missed, stored.Miss
@@ -185,15 +182,25 @@ func (s *Provisioning) planLink(ctx context.Context, i *user.Imported, to string
 	if plan.duplicate, err = s.checkIdentity(ctx, plan.User, plan.Identity, plan.approval.Replace); err != nil {
 		return err
 	}
-	if plan.duplicate.CreatedMS != 0 {
-		plan.addNote("disables the account " + string(plan.Identity))
-	}
-	if plan.Pending = !s.linksAtOnce(&plan.duplicate); plan.Pending {
+	plan.Pending = !s.linksAtOnce(&plan.duplicate)
+	switch {
+	case plan.Pending:
 		plan.addNote(unusedIdentityNote(plan.approval))
-	} else if plan.duplicate.Epoch == 0 {
+	case plan.duplicate.Epoch == 0:
 		plan.addNote("nobody has signed in as " + string(plan.Identity) + " yet, but the password stops at once because the upgrade is not finalized")
+	default:
+		plan.addNote("takes effect at once")
 	}
-	return nil
+	if plan.duplicate.CreatedMS == 0 {
+		return nil
+	}
+	described, err := s.directory.Identity(ctx, plan.Identity) // so that the administrator notices a colleague's identity
+	plan.Email = cmp.Or(plan.Email, described.Address)
+	plan.addNote("disables the account " + string(plan.Identity))
+	if described.Name != "" {
+		plan.Note += " (" + described.Name + ")"
+	}
+	return err
 }
 
 // findTarget returns the identity or the email address that a [LinkTarget.To] stands for, or both.
@@ -314,7 +321,9 @@ func (s *Provisioning) UnlinkAccount(ctx context.Context, by auth.Principal, t L
 	staysLinked := remains != "" && remains != t.User
 	isAmbiguous := staysLinked && o.Prefix == "" && user.ProviderPrefix(newest) != ""
 	switch {
-	case known.Flags&user.Deleted != 0, !withdraws && !unlinks:
+	case !known.Exists, known.Flags&user.Deleted != 0:
+		return out.settle(errNoSuchAccount)
+	case !withdraws && !unlinks:
 		return out.settle(cannotLink("the account is not linked to this provider"))
 	case isAmbiguous:
 		return out.settle(cannotLink("the account has two providers; add --prefix %s to return it to %s", user.ProviderPrefix(newest), remains))

@@ -29,7 +29,8 @@ func (r *Roster) FollowLink(ctx context.Context, l *user.Record, was user.Standi
 	if err != nil {
 		return err
 	}
-	if managed.Exists {
+	// A record that returns from a deactivation with another ID may be a new person's, who has the user name of one who has left.
+	if managed.Exists && (identity == was.Identity || was.Active) {
 		if identity != was.Identity {
 			err = r.correctIdentity(ctx, &managed.Account, l)
 		}
@@ -66,13 +67,33 @@ func (r *Roster) accountOf(ctx context.Context, s user.Standing) (chat.UserID, e
 	return r.s.access.followLink(ctx, s.ProviderID())
 }
 
-// hasMovedAway reports whether the account u has left this provider for another. Deprovisioning everyone is the usual last step of such a move.
-func (r *Roster) hasMovedAway(ctx context.Context, u chat.UserID) (bool, error) {
+// authority is how much of a provider's SCIM record applies to the account to which it points.
+type authority uint8
+
+const (
+	fullAuthority authority = iota
+	// The record's identity has not signed in, and may be someone else's. It can lock out the password, but leaves nothing that
+	// withdrawing the approval would have to undo.
+	onlyActivation
+	// The account belongs to another provider, from or to which it moves. Deprovisioning everyone is the usual last step of a move.
+	noAuthority
+)
+
+func (r *Roster) authorityOver(ctx context.Context, u chat.UserID) (authority, error) {
 	if r.s.deps.Store.Level() < fsm.Level9 {
-		return false, nil
+		return fullAuthority, nil
 	}
 	known, err := r.s.account(ctx, u)
-	return known.Linked.Former != "" && string(user.ProviderPrefix(known.Linked.Identity)) != r.prefix(), err
+	isOwn := func(identity chat.UserID) bool {
+		return identity != "" && string(user.ProviderPrefix(identity)) == r.prefix()
+	}
+	switch approval := known.Approval; {
+	case isOwn(approval.Identity) && approval.From == "":
+		return onlyActivation, err
+	case isOwn(approval.Identity) && !isOwn(approval.From), known.Linked.Former != "" && !isOwn(known.Linked.Identity):
+		return noAuthority, err
+	}
+	return fullAuthority, err
 }
 
 // correctIdentity lets a linked account follow the new ID of its SCIM record. The person signs in as before until that ID has signed in,

@@ -59,11 +59,27 @@ func approvesFor(a *user.Account, prefix string) bool {
 	return a.Approved().Exists() && string(user.ProviderPrefix(latestTarget(a))) == prefix
 }
 
-// explainWait says why the approval of the account u has not become a link, and what to do about it.
-func (s backend) explainWait(u chat.UserID, a user.Approval) string {
+// explainLink says what is unusual about a linked account, if anything.
+func explainLink(a *user.Account) string {
+	switch {
+	case a.Password != "" && a.Exempt:
+		return "has a password that outlasts a removal at the provider"
+	case a.Password != "":
+		return "also has a password from a reset"
+	case a.Rejected:
+		return "the provider has rejected the last sign-in, which may only have expired"
+	}
+	return ""
+}
+
+// explainWait says why an account's approval has not become a link, and what to do about it.
+func (s backend) explainWait(account *user.Account) string {
+	u, a := account.User, account.Approved()
 	since, relink := time.UnixMilli(a.SinceMS).UTC().Format(time.DateOnly), fmt.Sprintf("chatnode user link-sso %s --to %s", u, a.Missed)
 	var reasons []string
 	switch {
+	case a.Exists() && account.Flags&user.Disabled != 0:
+		reasons = append(reasons, "nobody can sign in while the account is disabled: unless the person has left, run chatnode user enable "+string(u))
 	case a.Identity != "":
 		reasons = append(reasons, unusedIdentityNote(a))
 	case a.Expired(s.clusterNow().UnixMilli()):
@@ -99,10 +115,10 @@ func (s *SignIn) ResetWarning(a *user.Account, exempt bool) string {
 	switch {
 	case a.Rejected:
 		return warning + "The identity provider has rejected their last sign-in, so they may have been removed. This reset lets them in anyway."
-	case exempt, s.deps.Store.Level() < fsm.Level9:
+	case exempt, !a.BelongsToProvider(), s.deps.Store.Level() < fsm.Level9:
 		return warning + "This reset lets them in even after the identity provider has removed them."
 	}
-	return warning + "What this reset grants ends when the identity provider rejects their last sign-in, or SCIM deactivates them. " +
+	return warning + "What this reset grants ends when the identity provider rejects or stops confirming their last sign-in, or SCIM deactivates them. " +
 		"If they have no SSO sign-in and you do not use SCIM, only disabling the account ends it."
 }
 

@@ -65,9 +65,6 @@ func (s *Mail) ssoName(m *user.Mailbox) string {
 	if !m.Identity.Known || s.deps.SSOName == nil {
 		return ""
 	}
-	if a := m.Account.Approval; a.Identity != "" && a.From == "" { // SCIM has ended password links, and signing in completes the link
-		return s.deps.SSOName(a.Identity)
-	}
 	return s.deps.SSOName(m.Account.ProviderID())
 }
 

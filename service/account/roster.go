@@ -95,11 +95,11 @@ func (r *Roster) apply(ctx context.Context, o user.Order) error {
 }
 
 func (r *Roster) applyToAccount(ctx context.Context, o user.Order) error {
-	moved, err := r.hasMovedAway(ctx, o.User)
-	if err != nil || moved {
+	authority, err := r.authorityOver(ctx, o.User)
+	if err != nil || authority == noAuthority {
 		return err
 	}
-	if o.Guest { // first, because SetActive would create or enable a member
+	if o.Guest && authority == fullAuthority { // first, because SetActive would create or enable a member
 		err = r.convert(ctx, o.User, true)
 	}
 	if err == nil {
@@ -108,7 +108,7 @@ func (r *Roster) applyToAccount(ctx context.Context, o user.Order) error {
 	if !o.Active {
 		r.s.access.ended(o.User, err)
 	}
-	if err == nil {
+	if err == nil && authority == fullAuthority {
 		err = r.updateProfile(ctx, o)
 	} else if o.Gone && chat.CodeOf(err) == chat.NotFound { // the account has been deleted
 		err = nil

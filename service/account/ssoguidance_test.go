@@ -109,11 +109,8 @@ func TestLinkedUserIsNotToldThatHerPasswordIsWrong(t *testing.T) {
 func TestResetRequestOfSSOUser(t *testing.T) {
 	m, ctx := openWithSSO(t), t.Context()
 	m.link("ann")
-	m.register("eva") // SCIM has named her identity, which has not signed in yet
-	m.want(chat.OK, m.apply(user.SetApproval{User: "eva", Approval: user.Approval{Identity: "staff:eva"}}))
 	for u, profile := range map[chat.UserID]account.ExternalProfile{
 		"ann":              {Address: annAddress},
-		"eva":              {Address: "eva@example.org"},
 		"staff:sue":        {Address: "sue@example.org"},
 		"staff:disabled":   {Address: "disabled@example.org"},
 		"staff:unverified": {Address: "unverified@example.org", Unverified: true},
@@ -126,14 +123,14 @@ func TestResetRequestOfSSOUser(t *testing.T) {
 	for _, name := range []string{"disabled", "unverified", "bearer", "unknown"} {
 		request(name + "@example.org")
 	}
-	for _, to := range []string{annAddress, "eva@example.org", "sue@example.org"} {
+	for _, to := range []string{annAddress, "sue@example.org"} {
 		request(to)
 		if got := m.smtp.Next(t, to).Text; !strings.Contains(got, ssoButton) || strings.Contains(got, "#reset") {
 			t.Errorf("%s gets:\n%s", to, got)
 		}
 	}
-	if got := m.smtp.Mail(); len(got) != 3 {
-		t.Errorf("%d emails were sent, want 3", len(got))
+	if got := m.smtp.Mail(); len(got) != 2 {
+		t.Errorf("%d emails were sent, want 2", len(got))
 	}
 }
 

@@ -131,7 +131,7 @@ func (issuerTokens) Verify(token string, now time.Time) (auth.Principal, error) 
 
 func (m moving) verifier() *auth.Verifier {
 	v := auth.NewVerifier(issuerTokens{}, time.Now, nil)
-	v.Current, v.AccountOf = m.accounts.Current, m.accounts.AccountForToken
+	v.Current, v.AccountOf, v.MayMove = m.accounts.Current, m.accounts.AccountForToken, m.accounts.MayMove
 	return v
 }
 

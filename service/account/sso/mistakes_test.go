@@ -1,12 +1,8 @@
 package sso_test
 
 import (
-	"encoding/json"
 	"fmt"
-	"log/slog"
 	"math/rand/v2"
-	"net/http/httptest"
-	"net/url"
 	"strings"
 	"testing"
 	"time"
@@ -16,133 +12,8 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/service/account"
-	"github.com/chatnode/chatnode/service/account/accounttest"
-	"github.com/chatnode/chatnode/service/account/scim"
 	"github.com/chatnode/chatnode/service/account/sso"
 	"github.com/chatnode/chatnode/service/account/sso/ssotest"
-)
-
-// company has the providers staff and corp, each with SCIM. Both know the owner of the account lee as ann.
-type company struct {
-	moving
-	corp    *ssotest.Provider
-	cluster *faultyCluster
-	scim    *scim.Server
-}
-
-func newCompany(t *testing.T) *company {
-	t.Helper()
-	staff, corp := ssotest.Start(t), ssotest.Start(t)
-	c := &company{moving: moving{newOffice(t, settings(t, "staff", staff), settings(t, "corp", corp)), staff}, corp: corp}
-	for id, idp := range map[string]*ssotest.Provider{"staff": staff, "corp": corp} {
-		idp.Allow(c.url + "/v1/sign-in/" + id + "/callback")
-		idp.Set("ann", ssotest.Claims{"email": "ann@example.org", "email_verified": true})
-	}
-	c.reset(fsm.LevelMax)
-	c.succeeds(c.accounts.Reset(t.Context(), "lee", leePassword))
-	return c
-}
-
-// reset replaces the cluster with one that has only the account lee, without a password.
-func (c *company) reset(level fsm.Level) {
-	log := slog.New(slog.NewTextHandler(c.office, nil))
-	c.store = accounttest.NewAt(c.t, level)
-	c.cluster = &faultyCluster{Store: c.store}
-	*c.accounts = *account.New(account.Deps{
-		Store: c.cluster, Secret: c.secret.Load, Cluster: "c1", Issuers: []string{"staff:", "corp:"}, BearerIssuers: []string{"staff:"}, Now: time.Now, Log: log,
-	})
-	var providers []*scim.Provider
-	for _, prefix := range []string{"staff:", "corp:"} {
-		p := &scim.Provider{Prefix: prefix, IDFrom: scim.ByExternalID}
-		c.succeeds(p.UseTokens([]byte(prefix[:4] + arrivalToken)))
-		providers = append(providers, p)
-	}
-	c.scim = scim.New(c.accounts, providers, log)
-	_, err := c.accounts.Reserve(c.t.Context(), "lee")
-	c.succeeds(err)
-}
-
-// enter returns the account to which a person signs in at a provider, or "".
-func (c *company) enter(provider, name string) chat.UserID {
-	c.t.Helper()
-	b := c.browser()
-	ticket, ok := strings.CutPrefix(b.Follow(b.LogIn(b.Follow(c.url+"/v1/sign-in/"+url.PathEscape(provider)), name).String()).Fragment, "ticket=")
-	if !ok {
-		return ""
-	}
-	g, _ := c.accounts.UseTicket(c.t.Context(), account.Use{Ticket: ticket}, account.Device{})
-	return g.User
-}
-
-func (c *company) wantEntry(provider, name string, want chat.UserID) {
-	c.t.Helper()
-	if got := c.enter(provider, name); got != want {
-		c.t.Fatalf("%s signs in at %s as %q, want %q\n%s", name, provider, got, want, c.logged())
-	}
-}
-
-// provision creates ann's SCIM record, or replaces the one at a path. It returns the path and the status.
-func (c *company) provision(provider, path, externalID string, active bool) (string, int) {
-	method := "PUT"
-	if path == "" {
-		method, path = "POST", "/Users"
-	}
-	body := fmt.Sprintf(`{"userName":"ann","externalId":%q,"active":%t,"emails":[{"value":"ann@example.org"}]}`, externalID, active)
-	r, w := httptest.NewRequest(method, scim.Path+path, strings.NewReader(body)), httptest.NewRecorder()
-	r.Header.Set("Authorization", "Bearer "+provider[:4]+arrivalToken)
-	c.scim.ServeHTTP(w, r)
-	var resource struct{ ID string }
-	json.Unmarshal(w.Body.Bytes(), &resource)
-	if resource.ID != "" {
-		path = "/Users/" + resource.ID
-	}
-	return path, w.Code
-}
-
-func (c *company) mustProvision(provider, path, externalID string, active bool) string {
-	c.t.Helper()
-	path, status := c.provision(provider, path, externalID, active)
-	if status >= 300 {
-		c.t.Fatalf("provisioning %s returns %d\n%s", externalID, status, c.logged())
-	}
-	return path
-}
-
-// link runs link-sso, and checks the result and a part of its note.
-func (c *company) link(u chat.UserID, to string, o account.LinkOptions, state, note string) {
-	c.t.Helper()
-	got, err := c.accounts.LinkAccount(c.t.Context(), auth.Principal{}, account.LinkTarget{User: u, To: to}, o)
-	if err != nil || got.State != state || !strings.Contains(got.Note, note) {
-		c.t.Fatalf("linking %s to %q: %+v, %v; want %s and %q", u, to, got, err, state, note)
-	}
-}
-
-func (c *company) unlink(u chat.UserID, prefix, state string) {
-	c.t.Helper()
-	got, err := c.accounts.UnlinkAccount(c.t.Context(), auth.Principal{}, account.LinkTarget{User: u}, account.LinkOptions{Prefix: prefix})
-	if err != nil || got.State != state {
-		c.t.Fatalf("unlinking %s: %+v, %v; want %s", u, got, err, state)
-	}
-}
-
-func (c *company) known(u chat.UserID) user.Known {
-	c.t.Helper()
-	known, err := c.accounts.Known(c.t.Context(), u)
-	c.succeeds(err)
-	return known
-}
-
-func (c *company) wantStatus(u chat.UserID, want user.Status) {
-	c.t.Helper()
-	if known := c.known(u); known.Status() != want {
-		c.t.Fatalf("%s has the status %v, want %v\n%s", u, known.Status(), want, c.logged())
-	}
-}
-
-var (
-	toStaff      = account.LinkOptions{Prefix: "staff:"}
-	previewStaff = account.LinkOptions{Prefix: "staff:", DryRun: true}
-	toCorp       = account.LinkOptions{Prefix: "corp:"}
 )
 
 // An administrator mistypes an identity. Its owner keeps their password, signs in to a second account, and the note leads to the repair.
@@ -238,6 +109,7 @@ func TestCorrectedSCIMID(t *testing.T) {
 			c.wantLog("correct the SCIM mapping")
 		}
 		for _, id := range []string{"nickname", "ann", "wrong-again", "ann"} {
+			c.mustProvision("staff", record, id, true)
 			c.mustProvision("staff", record, id, false)
 			c.wantStatus("lee", user.StatusRevoked)
 			c.mustProvision("staff", record, id, true)
@@ -272,6 +144,95 @@ func TestCorrectedSCIMIDOfAnotherAccount(t *testing.T) {
 	c.unlink("kim", "", account.LinkUndone)
 	c.mustProvision("staff", record, "ann", true)
 	c.wantEntry("staff", "ann", "lee")
+}
+
+// A provider reuses the SCIM record of someone who has left for a new person with the same user name.
+func TestReusedSCIMRecord(t *testing.T) {
+	t.Parallel()
+	c := newCompany(t)
+	c.link("lee", "ann@example.org", toStaff, account.LinkWaiting, "")
+	record := c.mustProvision("staff", "", "ann", true)
+	c.wantEntry("staff", "ann", "lee")
+	c.mustProvision("staff", record, "ann", false)
+	c.mustProvision("staff", record, "successor", true)
+	c.idp.Set("successor", ssotest.Claims{})
+	c.wantEntry("staff", "successor", "staff:successor")
+	c.wantStatus("lee", user.StatusRevoked)
+}
+
+// A typed identity is a colleague's, whom SCIM has provisioned. Neither the undo nor the account's deletion may leave a mark on either of them.
+func TestIdentityOfAColleague(t *testing.T) {
+	t.Parallel()
+	c, ctx := newCompany(t), t.Context()
+	c.succeeds(c.accounts.VouchAddress(ctx, "lee", "lee@example.org"))
+	c.mustProvision("staff", "", "ann", true)
+	wantAddress := func(u chat.UserID, want string) {
+		t.Helper()
+		if i, err := c.accounts.Imported(ctx, u); err != nil || i.To() != want {
+			t.Fatalf("the notices of %s go to %q (%v), want %s", u, i.To(), err, want)
+		}
+	}
+	got, err := c.accounts.LinkAccount(ctx, auth.Principal{}, account.LinkTarget{User: "lee", To: "staff:ann"}, toStaff)
+	if err != nil || got.Email != "ann@example.org" {
+		t.Fatalf("the outcome does not show whose identity it is: %+v, %v", got, err)
+	}
+	wantAddress("lee", "lee@example.org")
+	c.unlink("lee", "", account.LinkUndone)
+	wantAddress("staff:ann", "ann@example.org")
+
+	c.link("lee", "staff:ann", toStaff, account.LinkDone, "")
+	c.succeeds(c.accounts.Erase(ctx, "lee"))
+	c.wantEntry("staff", "ann", "")
+	c.succeeds(c.accounts.Disable(ctx, "staff:ann", false))
+	c.wantEntry("staff", "ann", "staff:ann")
+}
+
+// What SCIM says about a person applies to their account when they first sign in. Meanwhile, they cannot link another identity themselves.
+func TestApprovedAccountStaysWithItsSCIMRecord(t *testing.T) {
+	t.Parallel()
+	c, ctx := newCompany(t), t.Context()
+	c.link("lee", "ann@example.org", toStaff, account.LinkWaiting, "")
+	c.mustProvision("staff", "", "ann", true)
+	c.succeeds(c.withPassword())
+	session := c.known("lee").Sessions[0]
+	_, err := c.accounts.LinkOwn(ctx, auth.Principal{User: "lee", Device: session.Device, Epoch: session.Epoch}, "corp:ann", false)
+	c.failsWith(chat.Conflict, err)
+
+	c.idp.Set("ann", ssotest.Claims{})
+	c.wantEntry("staff", "ann", "lee")
+	if described, err := c.accounts.Identity(ctx, "lee"); err != nil || described.Address != "ann@example.org" {
+		t.Errorf("the account has %+v (%v) from SCIM", described, err)
+	}
+}
+
+// A person has used a second account, and SCIM has since changed their ID. Erasing them must still include that account.
+func TestErasureAfterACorrectedID(t *testing.T) {
+	t.Parallel()
+	c := newCompany(t)
+	record := c.mustProvision("staff", "", "ann", true)
+	c.wantEntry("staff", "ann", "staff:ann")
+	c.link("lee", "staff:ann", toStaff, account.LinkDone, "takes effect at once")
+	c.mustProvision("staff", record, "renamed", true)
+	c.idp.Set("renamed", ssotest.Claims{})
+	c.wantEntry("staff", "renamed", "lee")
+	c.succeeds(c.accounts.Erase(t.Context(), "lee"))
+	if c.known("staff:ann").Erasure == 0 {
+		t.Error("the second account is not erased")
+	}
+}
+
+// The provider stops confirming the last SSO sign-in of someone who has a password from a reset. No check would notice their removal.
+func TestUnconfirmedSignInEndsAResetPassword(t *testing.T) {
+	t.Parallel()
+	o, idp := withProvider(t, func(p *sso.Provider) { p.UnconfirmedTimeout = time.Millisecond })
+	c := &company{moving: moving{o, idp}}
+	c.reset(fsm.LevelMax)
+	c.link("lee", "staff:ann", toStaff, account.LinkDone, "")
+	c.becomes("ann", "lee")
+	c.succeeds(c.accounts.Reset(t.Context(), "lee", leePassword))
+	c.link("lee", "", previewStaff, account.LinkExisting, "also has a password from a reset")
+	idp.Down(true)
+	c.checkUntil("the password ends", func() bool { return c.known("lee").Password == "" })
 }
 
 // An administrator resets the password of a linked person, whom the provider then removes.
@@ -329,16 +290,20 @@ func TestMoveToAnotherProvider(t *testing.T) {
 		c.link(u, "corp:typo", move, account.LinkDone, "staff:ann still signs in")
 		c.wantEntry("staff", "ann", u)
 		c.unlink(u, "corp:", account.LinkUndone)
-		c.wantEntry("staff", "ann", u)
 
-		for round := range 2 {
+		for round := range 2 { // each undo has kept the verified address
 			c.link(u, "", move, account.LinkWaiting, "")
 			c.wantEntry("staff", "ann", u)
+			tokens := c.verifier()
+			connected, err := tokens.Verify("staff:ann")
+			c.succeeds(err)
 			c.wantEntry("corp", "ann", u)
 			c.wantSessions(u, 1)
 			c.wantEntry("staff", "ann", "")
-			_, err := c.verifier().Verify("staff:ann")
+			_, err = tokens.Verify("staff:ann")
 			c.failsWith(chat.Unauthenticated, err)
+			c.failsWith(chat.Unauthenticated, c.accounts.Live(connected))
+			c.succeeds(c.accounts.Live(auth.Principal{User: u, Secret: true}))
 			c.link(u, "", move, account.LinkExisting, "")
 			if round == 0 {
 				c.unlink(u, "corp:", account.LinkUndone)
@@ -346,7 +311,6 @@ func TestMoveToAnotherProvider(t *testing.T) {
 				if c.known(u).Password != "" {
 					t.Error("undoing the move has brought the password back")
 				}
-				c.wantEntry("staff", "ann", u)
 			}
 		}
 		c.mustProvision("staff", former, "ann", false)

@@ -158,7 +158,8 @@ func (f *linkFlags) selects(u *admin.UserAnswer) bool {
 	if link.Identity != "" {
 		return isFrom(link.Identity) || isFrom(link.Former)
 	}
-	return u.Kind == "token" && isFrom(u.User) && !u.Disabled // duplicates are disabled
+	mayBeSecondAccount := u.Disabled && !u.AwaitsSSO
+	return u.Kind == "token" && isFrom(u.User) && !mayBeSecondAccount
 }
 
 // accountNamed returns the account that an operator means. Only the IDs that a provider has given are case-sensitive.

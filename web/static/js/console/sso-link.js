@@ -1,6 +1,5 @@
 // Shows how an account is linked to single sign-on, or why it is not linked yet and what to do about that.
 import { html, useEffect, useState } from "../ui/view.js";
-import { signInMethods } from "../auth/sso.js";
 import { errorText } from "../i18n/error-text.js";
 import { rich, t } from "../i18n/translate.js";
 import { Checkbox, commandLine, ErrorNote, ltr } from "./components.js";
@@ -14,7 +13,7 @@ import { withQuery } from "./paging.js";
  */
 
 /** @param {{level: number}} status */
-export const hasLinking = (status) => status.level >= 8;
+const hasLinking = (status) => status.level >= 8;
 
 /**
  * Reads the link of an account, which the pages of the list leave out. Both fields of the result are missing until the server has answered.
@@ -43,8 +42,7 @@ const quoted = (word) => (/^[\w.:@+-]+$/.test(word) ? word : `'${word.replaceAll
  */
 function obstacleOf({ miss, missed = "", expired, awaits = "" }) {
   const values = { identity: ltr(missed) };
-  const prefix = signInMethods.providers.length > 1 && missed.slice(0, missed.indexOf(":") + 1);
-  const toMissed = `${prefix ? `--prefix ${quoted(prefix)} ` : ""}--to ${quoted(missed)}`;
+  const toMissed = `--to ${quoted(missed)}`;
   switch (miss) {
     case "unverified":
       return { label: t("consoleLink.unverified"), text: rich("consoleLink.unverifiedHelp", values), command: `${toMissed} --apply` };

@@ -8,7 +8,7 @@ import { channelLinks } from "./guest-channels.js";
 import { guestTag } from "./guest-tag.js";
 import { Pager, pageSize, usePages, withQuery } from "./paging.js";
 import { hasTwoFactor } from "./security.js";
-import { hasLinking, UnlinkedReason, unlinkedTag } from "./sso-link.js";
+import { UnlinkedReason, unlinkedTag } from "./sso-link.js";
 import { Invite, roleOf, signInMethodOf, statusOf, twoFactorOf, UserDetails } from "./user-dialogs.js";
 
 const filters = {
@@ -55,7 +55,7 @@ export function Users({ cluster: { call, status, access }, ask }) {
       : action(t("consoleUsers.viewAction"), () => open(u), "bare", t("consoleUsers.viewLabel", { user: u.user }));
   const linkNote = (u) =>
     filter === "unlinked" && u.awaits_sso ? html`<${UnlinkedReason} key=${u.user} call=${call} status=${status} user=${u.user} />` : unlinkedTag(u);
-  const offered = { ...filters, ...(hasProviders && hasLinking(status) && { unlinked: t("consoleLink.unlinked") }) };
+  const offered = { ...filters, ...(hasProviders && status.level >= 9 && { unlinked: t("consoleLink.unlinked") }) };
   const list = table(page?.users ?? [], [
     [t("consoleUsers.user"), (u) => [named(u.name, u.user, guestTag(u.guest)), linkNote(u)], "wrap"],
     ...(full && indexed ? [emailColumn] : []),
