@@ -128,6 +128,7 @@ type link struct {
 	Roles     auth.Roles    `json:"r,omitempty"` // only the application role
 	Guest     bool          `json:"g,omitempty"`
 	Confined  bool          `json:"c,omitempty"`
+	Identity  chat.UserID   `json:"i,omitempty"` // ends the link with the token if the account is unlinked or moves
 }
 
 func (f *fileAPI) link(c *call) error {
@@ -136,7 +137,7 @@ func (f *fileAPI) link(c *call) error {
 		return err
 	}
 	expires := f.deps.Clock.At(f.deps.Now()).Add(linkLife)
-	l := link{ref.User, c.who.Device, c.who.Epoch, c.who.Key, expires.UnixMilli(), c.who.Roles & auth.RoleApp, c.who.Guest, c.who.Confined}
+	l := link{ref.User, c.who.Device, c.who.Epoch, c.who.Key, expires.UnixMilli(), c.who.Roles & auth.RoleApp, c.who.Guest, c.who.Confined, c.who.Identity}
 	body, err := json.Marshal(l)
 	sealed := f.files.Secret().SignValue(linkKind, f.files.Cluster+filePath(ref), body)
 	return c.ok(map[string]any{"url": filePath(ref) + "?link=" + sealed, "expires": l.ExpiresMS}, err)
@@ -162,7 +163,9 @@ func (f *fileAPI) openLink(c *call) error {
 		return cmp.Or[error](err, chat.E("http", chat.Unauthenticated, "this download link has expired or is not valid for this file; request a new link", nil))
 	}
 	c.verified = f.deps.Now()
-	creator := auth.Principal{User: l.User, Device: l.Device, Epoch: l.Epoch, Key: l.Key, Roles: l.Roles, Guest: l.Guest, Confined: l.Confined}
+	creator := auth.Principal{
+		User: l.User, Device: l.Device, Epoch: l.Epoch, Key: l.Key, Roles: l.Roles, Guest: l.Guest, Confined: l.Confined, Identity: l.Identity,
+	}
 	c.who, err = f.deps.Verifier.Recheck(creator)
 	return err
 }

@@ -41,12 +41,28 @@ func (c *call) restrictedUser(u, account chat.UserID) (chat.UserID, error) {
 	if u == account {
 		return u, nil
 	}
-	q := reads.RestrictionsQuery{Conv: c.conv, User: reads.App, Of: u, NowMS: c.s.deps.Clock.Now().UnixMilli()}
-	own, err := timed(c, func(ctx context.Context) (reads.Restrictions, error) { return router.Ask(ctx, c.s.deps.Backend, q) })
-	if len(own.List) > 0 || chat.CodeOf(err) == chat.NotFound { // the request itself reports a missing conversation
+	restricted, err := c.isRestricted(u)
+	if restricted || chat.CodeOf(err) == chat.NotFound { // the request itself reports a missing conversation
 		return u, nil
 	}
 	return account, err
+}
+
+func (c *call) isRestricted(u chat.UserID) (bool, error) {
+	q := reads.RestrictionsQuery{Conv: c.conv, User: reads.App, Of: u, NowMS: c.s.deps.Clock.Now().UnixMilli()}
+	own, err := timed(c, func(ctx context.Context) (reads.Restrictions, error) { return router.Ask(ctx, c.s.deps.Backend, q) })
+	return len(own.List) > 0, err
+}
+
+// checkLiftedPerson follows the lifting of a second account's ban or restriction. It tells a backend if the person still has one.
+func (c *call) checkLiftedPerson(u, account chat.UserID) error {
+	if !c.who.IsApp() { // a moderator chooses from the list, and sees both
+		return nil
+	}
+	if remains, err := c.isRestricted(account); err != nil || !remains {
+		return err
+	}
+	return writes.ErrOnlySecondAccount(u, account)
 }
 
 // checkErasedPerson follows the deletion of all messages of u, which applies to the ID as it is. It returns an error if u is a linked

@@ -60,6 +60,9 @@ func (s *Server) restrict(ban, lift bool) handler {
 			cmd.User = named
 			res, err = c.apply("restrict", cmd)
 		}
+		if err == nil && lift && cmd.User != c.account {
+			err = c.checkLiftedPerson(named, c.account)
+		}
 		if err == nil && !res.Ack.Dup && next.Promotion != nil {
 			_, _ = c.apply("restrict", next.Promotion) // the ban stands even if this fails
 		}

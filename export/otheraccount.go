@@ -18,7 +18,7 @@ type otherAccountValue struct {
 }
 
 func otherAccountNote(u chat.UserID) string {
-	return "this person also has data under that user ID; export it with: chatnode export user " + string(u) + " FILE --second-account"
+	return "this person may also have data under that user ID; export it with: chatnode export user " + string(u) + " FILE --second-account"
 }
 
 // otherAccountIn returns the user that a line names if it is such a record, and otherwise "".

@@ -47,8 +47,6 @@ func (in *change) followsProvider() bool {
 	return in.Level >= fsm.Level9 && in.BelongsToProvider() && !in.Exempt
 }
 
-func (in *change) hasPasswordFromReset() bool { return in.Password != "" && in.followsProvider() }
-
 // endOtherWaysIn suspends the password, and ends the sessions and sign-in links that no provider checks, once the user's last SSO
 // sign-in has ended at the provider. The caller writes the account.
 func (in *change) endOtherWaysIn() error {

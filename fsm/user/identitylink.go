@@ -23,6 +23,7 @@ type IdentityLink struct {
 	// account. A deleted account keeps only the prefix. Feature level 9.
 	Former        chat.UserID
 	FormerAddress string // the email address that the former provider had supplied
+	FormerAdmin   bool   // its groups had made the user an administrator
 
 	// Feature level 8 stores an [Approval] here; see [Account.Approved].
 	Awaits  string
@@ -45,6 +46,7 @@ func (l *IdentityLink) Walk(f *fsm.Codec) {
 	fsm.Bool(f, 7, &l.Admin)
 	fsm.Text(f, 8, &l.Former)
 	fsm.Text(f, 9, &l.FormerAddress)
+	fsm.Bool(f, 10, &l.FormerAdmin)
 }
 
 // IdentityHandle returns the handle that leads from an identity to its account. It is a hash, because it outlasts the account.
@@ -189,7 +191,7 @@ func (in *change) beginLink(identity, from chat.UserID) (fsm.Result, error) {
 		link = IdentityLink{SinceMS: in.TimeMS, Admin: in.Flags&Admin != 0}
 	}
 	if from != "" && ProviderPrefix(from) != ProviderPrefix(identity) { // within one provider, SCIM has only corrected the identity
-		link.Former, link.FormerAddress = from, described.Address
+		link.Former, link.FormerAddress, link.FormerAdmin = from, described.Address, described.Admin
 	}
 	link.Identity, link.Epoch, link.Password = identity, in.Epoch, cmp.Or(in.Password, link.Password)
 	in.Linked, in.Approval, in.Password, in.Exempt = link, Approval{}, "", false
@@ -268,17 +270,20 @@ func (in *change) unlinkIdentity(c UnlinkIdentity) (fsm.Result, error) {
 	return in.keep()
 }
 
-// forgetProvider deletes what the provider of a link has said about the user. If the account returns to a former provider, only an
-// address goes that the former one had not supplied, because it receives the user's notices.
+// forgetProvider deletes what the provider of a link has said about the user. If the account returns to a former provider, it takes back
+// only the claim to the administrator's role, and an address that the former one had not supplied.
 func (in *change) forgetProvider(link IdentityLink) error {
 	key := in.key(kindIdentity, "")
 	if link.Former == "" {
 		return in.W.Delete(key)
 	}
 	described, _, err := find[Identity](in.W, key)
-	if err != nil || described.Address == link.FormerAddress {
+	if err != nil {
 		return err
 	}
-	described.Address = ""
+	if described.Address != link.FormerAddress {
+		described.Address = ""
+	}
+	described.Admin = link.FormerAdmin
 	return set(in.W, key, fsm.Write(nil, described))
 }

@@ -101,7 +101,7 @@ func (in *change) endTrust(e event, named string) error {
 	case everyOne:
 		err = errors.Join(err, in.endSessions("", keepChecking))
 	}
-	if e == unconfirmed && in.hasPasswordFromReset() && err == nil { // no check would notice a later removal
+	if e == unconfirmed && in.followsProvider() && err == nil { // no check would notice a later removal
 		if err = in.endOtherWaysIn(); err == nil {
 			_, err = in.keep()
 		}

@@ -27,8 +27,11 @@ func (a *admin) queriedAccount(r *http.Request) (chat.UserID, error) {
 func (a *admin) addLinkedAccount(ctx context.Context, found []UserAnswer, text chat.UserID) ([]UserAnswer, error) {
 	accounts, err := a.Accounts.Resolve(ctx, text)
 	isListed := slices.ContainsFunc(found, func(u UserAnswer) bool { return u.User == accounts[text] })
-	if err != nil || len(accounts) == 0 || isListed {
+	if len(accounts) == 0 {
 		return found, err
+	}
+	if isListed {
+		return found, nil
 	}
 	known, err := a.Accounts.Known(ctx, accounts[text])
 	linked := answerOf(&known.Account)

@@ -250,15 +250,32 @@ func (s *Provisioning) disableDuplicate(ctx context.Context, identity chat.UserI
 // unlink undoes [Provisioning.link]. The account changes last, because only its row names the identity for a repetition.
 func (s *Provisioning) unlink(ctx context.Context, a *user.Account) error {
 	identity := a.Linked.Identity
+	if err := s.releaseSuppliedAddress(ctx, a); err != nil {
+		return err
+	}
 	if err := s.releaseIdentity(ctx, a, identity); err != nil {
 		return err
 	}
-	_, err := s.do(context.WithoutCancel(ctx), opLink, string(a.User), user.UnlinkIdentity{User: a.User, Identity: identity})
+	ctx = context.WithoutCancel(ctx)
+	_, err := s.do(ctx, opLink, string(a.User), user.UnlinkIdentity{User: a.User, Identity: identity})
 	s.access.ended(a.User, err)
-	if err == nil {
-		s.signIn.Record(ctx, a.User, Event{Name: SSOUnlinked})
+	if err != nil {
+		return err
 	}
-	return err
+	s.signIn.Record(ctx, a.User, Event{Name: SSOUnlinked})
+	if a.Linked.Former == "" {
+		return nil
+	}
+	return s.moveRecord(ctx, a.Linked.Former, a.User, a.User) // the former provider may have deactivated the person meanwhile
+}
+
+// releaseSuppliedAddress frees an address that a linked account has only from its identity, so that the identity's own account can have it.
+func (s *Provisioning) releaseSuppliedAddress(ctx context.Context, a *user.Account) error {
+	m, err := s.mailbox(ctx, a.User)
+	if address := m.Identity.Address; err != nil || m.Find(address).Address != "" || address == a.Linked.FormerAddress {
+		return err
+	}
+	return s.releaseAddress(ctx, a.User)
 }
 
 // releaseIdentity returns an identity and its SCIM record to the identity's own account.
@@ -284,12 +301,13 @@ func (s *Provisioning) restoreDuplicate(ctx context.Context, linked *user.Accoun
 	if holder, err := s.holderOf(ctx, user.IdentityHandle(identity)); err != nil || holder.Exists && holder.User != linked.User {
 		return err
 	}
-	if linked.Flags&user.Guest != 0 {
+	wasInEffect := identity == linked.Linked.Identity // otherwise it has had nothing from this account
+	if wasInEffect && linked.Flags&user.Guest != 0 {
 		if err := s.Confine(ctx, identity); err != nil && chat.CodeOf(err) != chat.Conflict {
 			return err
 		}
 	}
-	if linked.Flags&user.Disabled != 0 {
+	if wasInEffect && linked.Flags&user.Disabled != 0 {
 		return s.disableDuplicate(ctx, identity, true)
 	}
 	if err := s.setDisabled(ctx, user.ByOperator, identity, false); chat.CodeOf(err) != chat.NotFound {
@@ -309,8 +327,11 @@ func (s *Provisioning) deleteDuplicate(ctx context.Context, u chat.UserID, delet
 	if err != nil {
 		return err
 	}
-	if unproven := known.Approval.Identity; unproven != "" && !slices.Contains(identities, unproven) { // this can be undone if it was mistyped
-		if err := s.disableDuplicate(ctx, unproven, true); err != nil {
+	if typed := typedIdentity(&known.Account); typed != "" { // a colleague keeps their SCIM record, and can be enabled again
+		if err := s.releaseIdentity(ctx, &known.Account, typed); err != nil {
+			return err
+		}
+		if err := s.disableDuplicate(ctx, typed, true); err != nil {
 			return err
 		}
 	}

@@ -335,6 +335,9 @@ func (s *Provisioning) UnlinkAccount(ctx context.Context, by auth.Principal, t L
 	if unlinks {
 		err = checkNotOwn(by, t.User)
 	}
+	if err == nil && unlinks {
+		err = s.noteLeftovers(ctx, &known.Account, &out)
+	}
 	if err == nil && !o.DryRun && approval.Exists() {
 		err = s.withdraw(ctx, &known.Account)
 	}
@@ -342,4 +345,16 @@ func (s *Provisioning) UnlinkAccount(ctx context.Context, by auth.Principal, t L
 		err = s.unlink(ctx, &known.Account)
 	}
 	return out.settle(err)
+}
+
+// noteLeftovers names what a provider has changed and unlinking cannot safely take back, in case the link was to the wrong person.
+func (s *Provisioning) noteLeftovers(ctx context.Context, a *user.Account, out *LinkOutcome) error {
+	described, err := s.directory.Identity(ctx, a.User)
+	if a.Flags&user.Guest != 0 {
+		out.addNote("stays a guest, unless you run chatnode user guest " + string(a.User) + " --off")
+	}
+	if described.Name != "" && a.Linked.Former == "" {
+		out.addNote("may keep the provider's display name (" + described.Name + "), which the user can change")
+	}
+	return err
 }

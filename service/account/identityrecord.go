@@ -96,6 +96,17 @@ func (r *Roster) authorityOver(ctx context.Context, u chat.UserID) (authority, e
 	return fullAuthority, err
 }
 
+// cancelMove withdraws the approval of a move if the new provider has deleted the person. Its tokens could otherwise still complete the
+// move, and no SCIM record would be left to deactivate the account. The identity's own account stays disabled.
+func (r *Roster) cancelMove(ctx context.Context, u chat.UserID) error {
+	known, err := r.s.account(ctx, u)
+	if err != nil || !approvesFor(&known.Account, r.prefix()) {
+		return err
+	}
+	_, err = r.s.do(ctx, opLink, string(u), user.SetApproval{User: u})
+	return err
+}
+
 // correctIdentity lets a linked account follow the new ID of its SCIM record. The person signs in as before until that ID has signed in,
 // because the change may itself be the mistake.
 func (r *Roster) correctIdentity(ctx context.Context, a *user.Account, l *user.Record) error {

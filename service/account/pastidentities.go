@@ -20,9 +20,17 @@ func pastIdentityHandle(u chat.UserID, i int) string {
 	return fmt.Sprintf("past-identity-%d-%s", i, user.OriginHash(string(u)))
 }
 
-// ownIdentities returns [user.Account.Identities], without one that an administrator has merely typed, which may be a colleague's.
+// typedIdentity returns the approved identity if an administrator has merely typed it. It may be a colleague's.
+func typedIdentity(a *user.Account) chat.UserID {
+	if a.Approval.Address != "" {
+		return ""
+	}
+	return a.Approval.Identity
+}
+
+// ownIdentities returns [user.Account.Identities] without the [typedIdentity].
 func ownIdentities(a *user.Account) []chat.UserID {
-	return slices.DeleteFunc(a.Identities(), func(identity chat.UserID) bool { return identity == a.Approval.Identity && a.Approval.Address == "" })
+	return slices.DeleteFunc(a.Identities(), func(identity chat.UserID) bool { return identity == typedIdentity(a) })
 }
 
 // rememberIdentities precedes the deletion of an account.

@@ -1,6 +1,7 @@
 package account
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -83,14 +84,16 @@ func (s *Access) mayBeIdentity(u chat.UserID) bool {
 }
 
 // Resolve returns the accounts of those user IDs that are linked identities. If a lookup fails, it returns [chat.Unavailable] together
-// with the accounts that it has found.
+// with the accounts that it has found. It returns [chat.Forbidden] with all accounts if an administrator has merely typed one of the
+// identities, because a typing error must not give that account what is meant for someone else.
 func (s *Access) Resolve(ctx context.Context, ids ...chat.UserID) (map[chat.UserID]chat.UserID, error) {
 	ids = slices.DeleteFunc(slices.Clone(ids), func(u chat.UserID) bool { return !s.mayBeIdentity(u) })
 	if len(ids) == 0 {
 		return nil, nil //nolint:nilnil // an empty map
 	}
 	slices.Sort(ids)
-	var mu sync.Mutex // guards accounts
+	var mu sync.Mutex // guards accounts and unproven
+	var unproven error
 	accounts := map[chat.UserID]chat.UserID{}
 	lookups, ctx := errgroup.WithContext(ctx)
 	lookups.SetLimit(lookupsInFlight)
@@ -100,22 +103,25 @@ func (s *Access) Resolve(ctx context.Context, ids ...chat.UserID) (map[chat.User
 				return errLinkUnknown
 			}
 			began := s.deps.Now()
-			switch account, err := s.followLink(ctx, identity); {
+			switch account, err := s.findLink(ctx, identity); {
 			case err != nil:
 				return err
-			case account == identity:
+			case account.User == identity:
 				s.links.put(identity, "", began.Add(unlinkedLife))
 			default:
-				s.links.put(identity, account, began.Add(linkedLife))
+				s.links.put(identity, account.User, began.Add(linkedLife))
 				mu.Lock()
 				defer mu.Unlock()
-				accounts[identity] = account
+				accounts[identity] = account.User
+				if identity == typedIdentity(&account) {
+					unproven = errOnlyApproved(chat.Forbidden, identity, account.User)
+				}
 			}
 			return nil
 		})
 	}
 	err := lookups.Wait()
-	return accounts, err
+	return accounts, cmp.Or(err, unproven)
 }
 
 // ResolveCached is like [Access.Resolve] for messages and reads, which must be fast and must not fail because another Raft group is
@@ -164,6 +170,9 @@ func (s *Access) cachedLinks(ids []chat.UserID) (accounts map[chat.UserID]chat.U
 // not guess whether the caller means the person or their second account.
 func (s *Access) RejectIdentities(ctx context.Context, ids ...chat.UserID) error {
 	accounts, err := s.Resolve(ctx, ids...)
+	if chat.CodeOf(err) == chat.Forbidden {
+		return err
+	}
 	for _, identity := range ids {
 		if account := accounts[identity]; account != "" {
 			return errNamesIdentity(identity, account)
@@ -178,11 +187,19 @@ func (s *Access) RejectIdentity(ctx context.Context, u chat.UserID) error {
 	if !s.mayBeIdentity(u) && (len(s.deps.Issuers) == 0 || user.ProviderPrefix(u) == "") {
 		return nil
 	}
-	account, err := s.followLink(ctx, u)
-	if err == nil && account != u {
-		return errNamesIdentity(u, account)
+	switch account, err := s.findLink(ctx, u); {
+	case err != nil || account.User == u:
+		return err
+	case account.Approval.Identity == u:
+		return errOnlyApproved(chat.Conflict, u, account.User)
+	default:
+		return errNamesIdentity(u, account.User)
 	}
-	return err
+}
+
+func errOnlyApproved(code chat.Code, identity, account chat.UserID) error {
+	return chat.E(opLink, code, fmt.Sprintf("%s is approved for the account %s, but has not signed in yet; name that account if it is the same person, "+
+		"and otherwise run chatnode user unlink-sso %[2]s", identity, account), nil)
 }
 
 func errNamesIdentity(identity, account chat.UserID) error {

@@ -96,7 +96,10 @@ func (r *Roster) apply(ctx context.Context, o user.Order) error {
 
 func (r *Roster) applyToAccount(ctx context.Context, o user.Order) error {
 	authority, err := r.authorityOver(ctx, o.User)
-	if err != nil || authority == noAuthority {
+	switch {
+	case err == nil && authority == noAuthority && o.Gone:
+		return r.cancelMove(ctx, o.User)
+	case err != nil, authority == noAuthority:
 		return err
 	}
 	if o.Guest && authority == fullAuthority { // first, because SetActive would create or enable a member

@@ -101,8 +101,10 @@ func (s *Session) renew(req *wire.HelloRequest, now time.Time) {
 
 // sameCaller reports whether two tokens grant the same access to conversations.
 func sameCaller(a, b *auth.Principal) bool {
-	return a.User == b.User && a.Epoch == b.Epoch && a.Key == b.Key && a.Scopes == b.Scopes && a.Restricted == b.Restricted &&
-		a.Confined == b.Confined && a.Identity == b.Identity && a.IsApp() == b.IsApp()
+	samePerson := a.User == b.User && cmp.Or(a.Identity, a.User) == cmp.Or(b.Identity, b.User)
+	sameCredential := a.Epoch == b.Epoch && a.Key == b.Key && a.IsApp() == b.IsApp()
+	sameLimits := a.Scopes == b.Scopes && a.Restricted == b.Restricted && a.Confined == b.Confined
+	return samePerson && sameCredential && sameLimits
 }
 
 func (s *Session) welcome(ref uint64, now time.Time) *wire.Reply {

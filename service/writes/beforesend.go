@@ -44,10 +44,11 @@ type Candidate struct {
 	Reaction bool `json:"reaction,omitempty"` // Text is a reaction to the message Target
 	Probe    bool `json:"probe,omitempty"`    // the request only tests whether the endpoint works
 
-	Labels bool `json:"labels,omitempty"` // the second request about a message with buttons, whose Text ends with their labels
+	Labels bool `json:"labels,omitempty"` // a further request about a message with buttons or a poll, whose Text has its parts
 
 	clientID    chat.ClientID
 	pollOptions int
+	fromBot     bool
 }
 
 // Verdict is the application's decision about a [Candidate]. The zero value allows the message unchanged.
@@ -108,7 +109,7 @@ func (m *Outgoing) candidate() *Candidate {
 	c := &Candidate{
 		Type: "send", Conv: a.Conv, User: a.Sender, Device: a.Device, ID: a.ClientID.String(), Target: a.Target,
 		Mentions: a.Mentions, Everyone: a.Everyone, More: a.More, Forward: a.Forward, Encrypted: chat.IsPrivate(a.Conv), Reaction: m.reaction,
-		clientID: a.ClientID, pollOptions: a.Controls.Poll.Count,
+		clientID: a.ClientID, pollOptions: a.Controls.Poll.Count, fromBot: m.who.Key,
 	}
 	if m.edit && !m.reaction {
 		c.Type = "edit"

@@ -10,7 +10,8 @@ import (
 
 // Many endpoints read only the field `text`, and must still decide about everything that a message shows. The options of a poll and the
 // labels of buttons are therefore sent as a list at the end of a text, and are read back from the replacement text. Endpoints know nothing
-// about that list: they may mask words in it, add a signature before or after it, or join its lines.
+// about that list: they may mask words in it, add a signature before or after it, or join its lines. If the list does not survive, they are asked
+// about each item alone.
 
 // decision is the outcome of all requests about one message.
 type decision struct {
@@ -25,7 +26,8 @@ func decide(ctx context.Context, webhook BeforeSend, c *Candidate) (decision, er
 	case err != nil || v.Rejected:
 		return decision{Verdict: v}, err
 	case c.Poll && v.Rewritten:
-		return decision{Verdict: rewritePoll(chat.PollRules{Count: c.pollOptions}, c.Text, v.Text)}, nil
+		v, err = rewritePoll(ctx, webhook, *c, v.Text)
+		return decision{Verdict: v}, err
 	case len(c.Buttons) == 0:
 		return decision{Verdict: v}, nil
 	}
@@ -37,29 +39,87 @@ func decide(ctx context.Context, webhook BeforeSend, c *Candidate) (decision, er
 }
 
 // rewritePoll turns a replacement text into the text of a poll, which must end with its options.
-func rewritePoll(rules chat.PollRules, sent, replacement string) Verdict {
-	_, options := rules.Split(sent)
-	rest, options, ok := itemList{options, chat.VoteFor}.readBack(sent, replacement)
-	if !ok {
-		return Verdict{Rejected: true, BuiltIn: true, Reason: "The options of this poll are not allowed. Change them, or send a plain message."}
+func rewritePoll(ctx context.Context, webhook BeforeSend, c Candidate, replacement string) (Verdict, error) {
+	question, options := (&chat.PollRules{Count: c.pollOptions}).Split(c.Text)
+	rest, rewritten, ok := itemList{options, chat.VoteFor}.readBack(c.Text, replacement)
+	if ok {
+		return Verdict{Rewritten: true, Text: (&chat.NewPoll{Options: rewritten}).Text(rest)}, nil
 	}
-	return Verdict{Rewritten: true, Text: (&chat.NewPoll{Options: options}).Text(rest)}
+	// The markers are digits and emoji, which an endpoint may mask or remove.
+	v, err := webhook.Check(ctx, partOf(c, question, "question"))
+	if err != nil || v.Rejected {
+		return v, err
+	}
+	if v.Rewritten {
+		question = v.Text
+	}
+	var poll chat.NewPoll
+	if poll.Options, v, err = decideEach(ctx, webhook, c, options); err != nil {
+		return v, err
+	}
+	if code, _ := poll.Check(); v.Rejected || code != chat.OK {
+		return rejectionOr(v, "The options of this poll are not allowed. Change them, or send a plain message."), nil
+	}
+	return Verdict{Rewritten: true, Text: poll.Text(question)}, nil
 }
 
-// decideLabels asks about the labels in a request of their own, so that nothing has to be cut out of the message's replacement text. That
-// request repeats the message's text, because a label alone could fail a rule such as a minimum length.
+// partOf returns a further request about a message. It has its own ID, because an endpoint may cache its verdicts by ID.
+func partOf(c Candidate, text, name string) *Candidate {
+	c.Labels, c.Poll, c.Text, c.ID = true, false, text, derivedID(c.clientID, name).String()
+	return &c
+}
+
+// decideEach asks about each item alone, and returns the new items or the first rejection. Text that is only added, such as a signature,
+// is ignored.
+func decideEach(ctx context.Context, webhook BeforeSend, c Candidate, items []string) (rewritten []string, _ Verdict, _ error) {
+	for i, item := range items {
+		v, err := webhook.Check(ctx, partOf(c, item, letter(i)))
+		if err != nil || v.Rejected {
+			return nil, v, err
+		}
+		if v.Rewritten && !strings.Contains(v.Text, item) {
+			item = collapse(v.Text)
+		}
+		rewritten = append(rewritten, item)
+	}
+	return rewritten, Verdict{}, nil
+}
+
+// rejectionOr returns the application's rejection if it has given a reason, and otherwise one with a built-in reason.
+func rejectionOr(v Verdict, reason string) Verdict {
+	if v.Rejected && v.Reason != "" {
+		return v
+	}
+	return Verdict{Rejected: true, BuiltIn: true, Reason: reason}
+}
+
+// decideLabels asks about the labels in requests of their own, so that nothing has to be cut out of the message's replacement text.
+//
+// The first request repeats the message's text, because a label alone could fail a rule such as a minimum length. That is enough for a bot.
+// A member's labels must also pass alone, because a rule may look only at the beginning or at the whole of a text.
 func decideLabels(ctx context.Context, webhook BeforeSend, c Candidate) (decision, error) {
 	list := itemList{marker: letter}
 	for _, b := range c.Buttons {
 		list.items = append(list.items, b.Label)
 	}
-	c.Labels, c.Text = true, c.Text+"\n\n"+list.String()
-	c.ID = derivedID(c.clientID, "labels").String() // an endpoint may cache its verdicts by ID
-	v, err := webhook.Check(ctx, &c)
-	if err != nil || v.Rejected || !v.Rewritten {
-		return decision{Verdict: v}, err
+	sent := partOf(c, c.Text+"\n\n"+list.String(), "labels")
+	v, err := webhook.Check(ctx, sent)
+	if err != nil {
+		return decision{}, err
 	}
-	_, labels, ok := list.readBack(c.Text, v.Text)
+	labels, ok := list.items, !v.Rejected
+	if v.Rewritten {
+		_, labels, ok = list.readBack(sent.Text, v.Text)
+	}
+	if !ok || !c.fromBot {
+		alone, v, err := decideEach(ctx, webhook, c, list.items)
+		if err != nil || v.Rejected {
+			return decision{Verdict: rejectionOr(v, labelsRejected)}, err
+		}
+		if !ok || slices.Equal(labels, list.items) {
+			labels = alone
+		}
+	}
 	if slices.Equal(labels, list.items) {
 		return decision{}, nil
 	}
@@ -67,12 +127,13 @@ func decideLabels(ctx context.Context, webhook BeforeSend, c Candidate) (decisio
 	for i, label := range labels {
 		buttons[i].Label = label
 	}
-	if code, _ := chat.CheckButtons(buttons); !ok || code != chat.OK {
-		reason := "The labels of these buttons are not allowed. Change them, or send the message without buttons."
-		return decision{Verdict: Verdict{Rejected: true, BuiltIn: true, Reason: reason}}, nil
+	if code, _ := chat.CheckButtons(buttons); code != chat.OK {
+		return decision{Verdict: rejectionOr(Verdict{}, labelsRejected)}, nil
 	}
 	return decision{buttons: buttons}, nil
 }
+
+const labelsRejected = "The labels of these buttons are not allowed. Change them, or send the message without buttons."
 
 // letter marks a label. Digits could look like a phone number to a filter, and emoji may be forbidden.
 func letter(i int) string { return string(rune('a'+i)) + ")" }
@@ -113,7 +174,11 @@ func (l itemList) readBack(sent, replacement string) (rest string, items []strin
 	}
 	end := l.end(replacement, starts[len(starts)-1])
 	for i, next := range append(starts[1:], end) {
-		items = append(items, collapse(replacement[starts[i]+len(l.marker(i)):next]))
+		item := collapse(replacement[starts[i]+len(l.marker(i)) : next])
+		if strings.HasPrefix(item, l.items[i]) { // the rest decorates the line break, as <br> does
+			item = l.items[i]
+		}
+		items = append(items, item)
 	}
 	return around(starts[0], end), items, !slices.Contains(items, "")
 }

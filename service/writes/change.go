@@ -118,7 +118,7 @@ func (c Changes) ProposeChecked(req wire.Request, check MemberCheck, user chat.U
 	c.propose(check.resolved.req, &check, user, device, now, func(rep *wire.Reply, err error) {
 		// The request's ID is taken. If an earlier attempt named the identity itself, only that form is acknowledged as a retry.
 		if code := chat.CodeOf(err); check.resolved.rewritten && (code == chat.Conflict || code == chat.Exists) {
-			c.propose(req, &MemberCheck{}, user, device, now, done)
+			c.propose(req, &MemberCheck{}, user, device, now, func(rep *wire.Reply, err error) { done(rep, cmp.Or(err, check.resolved.partialRetry)) })
 			return
 		}
 		done(rep, cmp.Or(err, check.resolved.partial))

@@ -70,11 +70,20 @@ func (r Resolver) Current(ctx context.Context, ids ...chat.UserID) (Links, error
 	if r.identities == nil {
 		return nil, nil //nolint:nilnil // an empty map
 	}
-	links, err := r.identities.Resolve(ctx, ids...)
+	links, err := r.resolve(ctx, ids)
 	if err != nil {
 		return nil, err
 	}
 	return r.visible(ctx, links), nil
+}
+
+// resolve keeps the account of an identity that has not signed in yet from a guest.
+func (r Resolver) resolve(ctx context.Context, ids []chat.UserID) (Links, error) {
+	links, err := r.identities.Resolve(ctx, ids...)
+	if chat.CodeOf(err) == chat.Forbidden && r.who.Guest {
+		err = chat.E("link", chat.Forbidden, "this user ID is not in use yet; ask a member for the person's account", nil)
+	}
+	return links, err
 }
 
 // Cached returns links that may be outdated or incomplete. Use it for messages and reads.
@@ -164,6 +173,8 @@ type resolvedRequest struct {
 	rewritten bool       // req is a copy that names accounts instead of identities
 	rejection fsm.Result // the request must name an account itself
 	partial   error      // the response if the request succeeds; see [ErrOnlySecondAccount]
+
+	partialRetry error // likewise, if the request turns out to repeat one that has removed the second account
 }
 
 // resolveMembers replaces the linked identities in a request with their accounts. It rejects the request instead if the client has derived
@@ -183,7 +194,7 @@ func (r Resolver) resolveMembers(ctx context.Context, req wire.Request) (resolve
 	for i, c := range changes {
 		users[i] = c.User
 	}
-	links, err := r.identities.Resolve(ctx, users...)
+	links, err := r.resolve(ctx, users)
 	if !creates { // a guest can only remove members here, and learns nothing by naming a stranger
 		links = r.visible(ctx, links)
 	}
@@ -207,18 +218,22 @@ func (r Resolver) resolveMembers(ctx context.Context, req wire.Request) (resolve
 	var resolved []chat.Change
 	for _, c := range changes {
 		account, removes := links[c.User], c.Role == chat.NoRole
+		staysIn := isMember[account] && !named[account] && r.who.IsApp() // a person chooses from the list of members, and sees both
 		switch {
 		case account == "":
-		case removes && (isMember[c.User] || !isMember[account]):
-			if isMember[account] && !named[account] && r.who.IsApp() { // a person chooses from the list of members, and sees both
+		case removes && isMember[c.User], removes && signed && !isMember[account]:
+			if staysIn {
 				result.partial = ErrOnlySecondAccount(c.User, account)
 			}
-		case signed || direct:
+		case signed || direct, isMember[c.User] && !r.who.IsApp(): // changing the second account's role must not add the person
 			return resolvedRequest{req: req, rejection: r.rejection(ctx, c.User, account)}, nil
 		case named[account]:
 			result.rewritten = true
 			continue
 		default:
+			if removes && staysIn {
+				result.partialRetry = ErrOnlySecondAccount(c.User, account)
+			}
 			c.User, named[account], result.rewritten = account, true, true
 		}
 		resolved = append(resolved, c)

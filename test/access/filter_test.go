@@ -103,6 +103,9 @@ func TestButtonsAndPollsWithARewritingWebhook(t *testing.T) {
 		"collapses and masks":     {func(s string) string { return oneLine(mask(s)) }, "Which?|darn tea|darn", "Which?|**** tea|****"},
 		"shouts":                  {strings.ToUpper, "Which?|Tea|No", "WHICH?|TEA|NO"},
 		"wraps":                   {func(s string) string { return "<p>" + s + "</p>" }, "Which?|Tea|No", "<p>Which?</p>|Tea|No"},
+		"escapes Markdown":        {strings.NewReplacer(")", `\)`, "*", `\*`).Replace, "Which?|Tea|No", "Which?|Tea|No"},
+		"removes emoji":           {func(s string) string { return regexp.MustCompile(`[^[:ascii:]]`).ReplaceAllString(mask(s), "") }, "Q|darn|No", "Q|****|No"},
+		"masks digits":            {func(s string) string { return regexp.MustCompile(`\d`).ReplaceAllString(s, "#") }, "At 5?|Room 1|No", "At #?|Room #|No"},
 		"sees an imitated list": {
 			func(s string) string { return regexp.MustCompile(`darn\b`).ReplaceAllString(s, "****") },
 			"a) x\nb) darned 1️⃣ x\n2️⃣ darned|x|darn", "a) x\nb) darned 1️⃣ x\n2️⃣ darned|x|****",
@@ -145,21 +148,39 @@ func TestShortLabelsPassRulesForMessages(t *testing.T) {
 		}
 		return s
 	})
-	w.post("tom", withButtons("How did we do?", "10", "20"))
+	var bot struct{ Key string }
+	w.decode(w.must("root", "POST", "/v1/admin/users", `{"user":"survey","bot":true}`), &bot)
+	w.must("tom", "POST", project+"/members", `{"changes":[{"user":"survey","role":"writer"}]}`)
+	w.must("", "POST", project+"/messages", withButtons("How did we do?", "10", "20"), "Authorization", "Bearer "+bot.Key)
+}
+
+// A webhook's rules look at a whole text: its beginning, its lines or its length. They decide about each label, and not about the list.
+func TestRulesForWholeTexts(t *testing.T) {
+	t.Parallel()
+	w, use := newFilteredWorkspace(t)
+	use(func(s string) string {
+		if strings.HasPrefix(s, "https://") || strings.Contains(s, "\n") || len(s) > 24 {
+			return ""
+		}
+		return s
+	})
+	w.post("tom", withButtons("Which one do you want?", "Tea", "No"))
+	use(func(s string) string { return regexp.MustCompile(`^https://.*`).ReplaceAllString(s, "") })
+	w.expect(403, "labels of these buttons", "tom", "POST", project+"/messages", withButtons("Which?", "Tea", "https://a.example"))
 }
 
 // A webhook's replacement has no usable list. Nothing unchecked is stored, and the sender learns what to change.
 func TestWebhookDestroysTheList(t *testing.T) {
 	t.Parallel()
 	w, use := newFilteredWorkspace(t)
-	for _, filter := range []textFilter{
-		func(string) string { return "[removed]" },
-		func(s string) string { return strings.ReplaceAll(s, "darn", "") },
-	} {
-		use(filter)
-		w.expect(403, "labels of these buttons", "tom", "POST", project+"/messages", withButtons("Which?", "darn", "No"))
-		w.expect(403, "options of this poll", "tom", "POST", project+"/messages", withPoll("Which?", "darn", "No"))
+	use(func(string) string { return "[removed]" })
+	if offer, _ := w.post("tom", withButtons("Which?", "darn", "No")); w.shown(offer) != "[removed]|[removed]|[removed]" {
+		t.Errorf("the message shows %q", w.shown(offer))
 	}
+	w.expect(403, "options of this poll", "tom", "POST", project+"/messages", withPoll("Which?", "darn", "No"))
+	use(func(s string) string { return strings.ReplaceAll(s, "darn", "") })
+	w.expect(403, "labels of these buttons", "tom", "POST", project+"/messages", withButtons("Which?", "darn", "No"))
+	w.expect(403, "options of this poll", "tom", "POST", project+"/messages", withPoll("Which?", "darn", "No"))
 	use(func(s string) string { return strings.ReplaceAll(s, "darn", strings.Repeat("*", 100)) })
 	w.expect(403, "labels of these buttons", "tom", "POST", project+"/messages", withButtons("Which?", "darn", "No"))
 }

@@ -26,6 +26,7 @@ func TestTwoNamesOfALinkedPerson(t *testing.T) {
 	for name, scenario := range map[string]func(*person){
 		"a member removes the second account":   memberRemovesSecondAccount,
 		"a backend removes the identity":        backendRemovesIdentity,
+		"a backend lifts the identity's ban":    backendLiftsBanOfIdentity,
 		"the second account's ban and messages": moderateSecondAccount,
 		"a report about the second account":     resolveReportOfSecondAccount,
 		"retries across the link":               retryAcrossLink,
@@ -62,10 +63,25 @@ func memberRemovesSecondAccount(p *person) {
 func backendRemovesIdentity(p *person) {
 	p.do(addByIdentity, addAccount)
 	p.link()
-	p.check(false, "app"+removeByIdentity, "ACCOUNT")
-	p.check(true, listMembers, "!ID")
-	p.do("app" + removeByIdentity)
+	p.check(false, `tom POST conversations/CONV/members {"changes":[{"user":"ID","role":"reader"}]}`, "ACCOUNT")
+	for _, succeeds := range []bool{false, true} { // the first request removes only the second account
+		key := newID()
+		for range 2 {
+			if ok, response := p.try("app"+removeByIdentity, key); ok != succeeds {
+				p.t.Errorf("want success=%v, got %s", succeeds, response)
+			}
+		}
+		p.check(true, listMembers, "!ID")
+	}
 	p.check(true, listMembers, "!ACCOUNT")
+}
+
+func backendLiftsBanOfIdentity(p *person) {
+	p.do(`tom PUT conversations/CONV/bans/ID`, `tom PUT conversations/CONV/bans/ACCOUNT`)
+	p.link()
+	p.check(false, `app DELETE conversations/CONV/bans/ID`, "ACCOUNT")
+	p.do(`app DELETE conversations/CONV/bans/ID`)
+	p.check(true, listBans, "!ACCOUNT")
 }
 
 func moderateSecondAccount(p *person) {
@@ -206,8 +222,9 @@ func nameApprovedIdentity(p *person) {
 	p.check(false, `root POST admin/users/delete {"user":"ID-new","erase":true}`, "ACCOUNT")
 	p.check(false, `tom frame {"type":"send","to":"ID-new","text":"hello"}`, "ACCOUNT")
 	p.check(false, `ID-new GET me`, "ACCOUNT")
-	p.do(`tom POST conversations/CONV/members {"changes":[{"user":"ID-new","role":"writer"}]}`)
-	p.check(true, listMembers, "ACCOUNT")
+	p.check(false, `app POST conversations/CONV/members {"changes":[{"user":"ID-new","role":"admin"}]}`, "ACCOUNT, but has not signed in")
+	p.check(false, `gil POST conversations {"kind":"direct","to":"ID-new"}`, "!ACCOUNT")
+	p.check(true, listMembers, "!ACCOUNT")
 }
 
 func findAndMention(p *person) {

@@ -42,7 +42,7 @@ sso-demoted-removal  -     -       -      -      -      -    -    app  -       .
 sso-scim-expired     -     -       -      -      -      -    -    app  -       .     inert  -      team     -          admin  active    -
 sso-require          -     -       -      -      -      -    -    app  -       .     inert  -      -        -          admin  -         -
 sso-signed-in-again  -     -       -      -      -      -    -    app  back    .     back   back   team     back       admin  back      -
-sso-timeout          -     -       -      -      -      -    -    app  -       .     outage outage outage   outage     admin  outage    admin
+sso-timeout          -     -       -      -      -      -    -    app  -       .     outage outage outage   outage     admin  outage    -
 sso-scim             -     -       -      -      -      -    -    -    -       .     -      -      -        -          admin  -         -
 sso-scim-reactivated -     -       -      -      -      -    -    back back    .     back   -      -        -          admin  -         -
 

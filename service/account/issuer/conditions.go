@@ -131,6 +131,9 @@ func (c Config) Guests() oidc.AnyOf {
 		if one.hasTwoReadings() {
 			all[claim] = append(all[claim], one.literal.value)
 		}
+		if bare := (claimValue{strings.TrimSpace(claim), strings.TrimSpace(one.literal.value)}); one.err != nil && bare != one.literal {
+			all[bare.claim] = append(all[bare.claim], bare.value) // as in "groups = *Contractors"
+		}
 	}
 	return all
 }

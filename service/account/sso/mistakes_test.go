@@ -165,7 +165,8 @@ func TestIdentityOfAColleague(t *testing.T) {
 	t.Parallel()
 	c, ctx := newCompany(t), t.Context()
 	c.succeeds(c.accounts.VouchAddress(ctx, "lee", "lee@example.org"))
-	c.mustProvision("staff", "", "ann", true)
+	c.succeeds(c.accounts.SetGuest(ctx, "lee", true))
+	record := c.mustProvision("staff", "", "ann", true)
 	wantAddress := func(u chat.UserID, want string) {
 		t.Helper()
 		if i, err := c.accounts.Imported(ctx, u); err != nil || i.To() != want {
@@ -179,11 +180,44 @@ func TestIdentityOfAColleague(t *testing.T) {
 	wantAddress("lee", "lee@example.org")
 	c.unlink("lee", "", account.LinkUndone)
 	wantAddress("staff:ann", "ann@example.org")
+	c.wantStatus("staff:ann", user.StatusMember)
 
 	c.link("lee", "staff:ann", toStaff, account.LinkDone, "")
 	c.succeeds(c.accounts.Erase(ctx, "lee"))
 	c.wantEntry("staff", "ann", "")
 	c.succeeds(c.accounts.Disable(ctx, "staff:ann", false))
+	c.wantEntry("staff", "ann", "staff:ann")
+	c.mustProvision("staff", record, "ann", false)
+	c.wantStatus("staff:ann", user.StatusRevoked)
+}
+
+// A move is undone. The former provider's deactivation applies again, and the new provider's groups no longer own the administrator's role.
+func TestUndoneMoveReturnsToTheFormerProvider(t *testing.T) {
+	t.Parallel()
+	c, ctx := newCompany(t), t.Context()
+	record := c.mustProvision("staff", "", "ann", true)
+	c.link("staff:ann", "", toCorp, account.LinkWaiting, "")
+	c.wantEntry("corp", "ann", "staff:ann")
+	c.succeeds(c.accounts.Provision(ctx, "staff:ann", account.ExternalProfile{Admin: new(true)}))
+	c.mustProvision("staff", record, "ann", false)
+	c.unlink("staff:ann", "corp:", account.LinkUndone)
+	c.wantStatus("staff:ann", user.StatusRevoked)
+	if described, err := c.accounts.Identity(ctx, "staff:ann"); err != nil || described.Admin {
+		t.Errorf("the account keeps %+v (%v)", described, err)
+	}
+}
+
+// The new provider deletes a person before their move has taken effect. Its tokens must not complete the move.
+func TestDeletionCancelsAMove(t *testing.T) {
+	t.Parallel()
+	c, ctx := newCompany(t), t.Context()
+	c.wantEntry("staff", "ann", "staff:ann")
+	c.link("staff:ann", "", toCorp, account.LinkWaiting, "")
+	id, _ := chat.ParseClientID(strings.TrimPrefix(c.mustProvision("corp", "", "ann", true), "/Users/"))
+	c.succeeds(c.accounts.Roster("corp:").Remove(ctx, id))
+	if who, _ := c.verifier().Verify("corp:ann"); who.User == "staff:ann" {
+		t.Error("the token has completed the move")
+	}
 	c.wantEntry("staff", "ann", "staff:ann")
 }
 

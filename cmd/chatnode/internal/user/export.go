@@ -132,7 +132,7 @@ detect that, compare the printed values with ones from a trusted source, or use
 
 func (a *app) warnIfIncomplete(s *export.Summary) {
 	for _, other := range s.OtherAccounts {
-		fmt.Fprintf(a.Stderr, "chatnode: this person also has data under the user ID %s: export it with chatnode export user %[1]s FILE --second-account\n",
+		fmt.Fprintf(a.Stderr, "chatnode: this person may also have data under the user ID %s: export it with chatnode export user %[1]s FILE --second-account\n",
 			cli.OneLine(string(other)))
 	}
 	if s.Incomplete {
