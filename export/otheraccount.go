@@ -33,8 +33,11 @@ func otherAccountIn(b []byte) chat.UserID {
 
 // otherAccounts returns the account to which u is or was linked, or else those of u's identities that have data.
 func (c *Cluster) otherAccounts(ctx context.Context, u chat.UserID) (others []chat.UserID, err error) {
-	if accounts, err := c.Accounts.Resolve(ctx, u); err != nil || accounts[u] != "" {
-		return []chat.UserID{accounts[u]}, err
+	switch accounts, err := c.Accounts.Resolve(ctx, u); {
+	case accounts[u] != "":
+		return []chat.UserID{accounts[u]}, nil
+	case err != nil:
+		return nil, err
 	}
 	if deleted, err := c.Accounts.DeletedAccountOf(ctx, u); err != nil || deleted.Exists {
 		return []chat.UserID{deleted.User}, err

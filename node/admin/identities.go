@@ -19,6 +19,9 @@ import (
 func (a *admin) queriedAccount(r *http.Request) (chat.UserID, error) {
 	u := chat.UserID(r.URL.Query().Get("user"))
 	accounts, err := a.Accounts.Resolve(r.Context(), u)
+	if chat.CodeOf(err) == chat.Forbidden { // the identity has not signed in yet, which matters only to changes
+		err = nil
+	}
 	return cmp.Or(accounts[u], u), err
 }
 

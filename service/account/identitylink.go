@@ -256,17 +256,19 @@ func (s *Provisioning) unlink(ctx context.Context, a *user.Account) error {
 	if err := s.releaseIdentity(ctx, a, identity); err != nil {
 		return err
 	}
-	ctx = context.WithoutCancel(ctx)
-	_, err := s.do(ctx, opLink, string(a.User), user.UnlinkIdentity{User: a.User, Identity: identity})
-	s.access.ended(a.User, err)
+	left, err := s.hasLeftFormerProvider(ctx, a)
+	if err == nil && left {
+		err = s.setDisabled(ctx, user.ByOperator, a.User, true)
+	}
 	if err != nil {
 		return err
 	}
-	s.signIn.Record(ctx, a.User, Event{Name: SSOUnlinked})
-	if a.Linked.Former == "" {
-		return nil
+	_, err = s.do(context.WithoutCancel(ctx), opLink, string(a.User), user.UnlinkIdentity{User: a.User, Identity: identity})
+	s.access.ended(a.User, err)
+	if err == nil {
+		s.signIn.Record(ctx, a.User, Event{Name: SSOUnlinked})
 	}
-	return s.moveRecord(ctx, a.Linked.Former, a.User, a.User) // the former provider may have deactivated the person meanwhile
+	return err
 }
 
 // releaseSuppliedAddress frees an address that a linked account has only from its identity, so that the identity's own account can have it.
@@ -301,13 +303,13 @@ func (s *Provisioning) restoreDuplicate(ctx context.Context, linked *user.Accoun
 	if holder, err := s.holderOf(ctx, user.IdentityHandle(identity)); err != nil || holder.Exists && holder.User != linked.User {
 		return err
 	}
-	wasInEffect := identity == linked.Linked.Identity // otherwise it has had nothing from this account
-	if wasInEffect && linked.Flags&user.Guest != 0 {
+	isSamePerson := identity != typedIdentity(linked)
+	if isSamePerson && linked.Flags&user.Guest != 0 {
 		if err := s.Confine(ctx, identity); err != nil && chat.CodeOf(err) != chat.Conflict {
 			return err
 		}
 	}
-	if wasInEffect && linked.Flags&user.Disabled != 0 {
+	if isSamePerson && linked.Flags&user.Disabled != 0 {
 		return s.disableDuplicate(ctx, identity, true)
 	}
 	if err := s.setDisabled(ctx, user.ByOperator, identity, false); chat.CodeOf(err) != chat.NotFound {

@@ -349,6 +349,13 @@ func (s *Provisioning) UnlinkAccount(ctx context.Context, by auth.Principal, t L
 
 // noteLeftovers names what a provider has changed and unlinking cannot safely take back, in case the link was to the wrong person.
 func (s *Provisioning) noteLeftovers(ctx context.Context, a *user.Account, out *LinkOutcome) error {
+	left, err := s.hasLeftFormerProvider(ctx, a)
+	if err != nil {
+		return err
+	}
+	if left {
+		out.addNote("is disabled, because the former provider has deprovisioned the person")
+	}
 	described, err := s.directory.Identity(ctx, a.User)
 	if a.Flags&user.Guest != 0 {
 		out.addNote("stays a guest, unless you run chatnode user guest " + string(a.User) + " --off")

@@ -96,15 +96,40 @@ func (r *Roster) authorityOver(ctx context.Context, u chat.UserID) (authority, e
 	return fullAuthority, err
 }
 
-// cancelMove withdraws the approval of a move if the new provider has deleted the person. Its tokens could otherwise still complete the
-// move, and no SCIM record would be left to deactivate the account. The identity's own account stays disabled.
-func (r *Roster) cancelMove(ctx context.Context, u chat.UserID) error {
+// noteDeletion handles the deletion of a record that has [noAuthority] over the account u.
+//
+// At the new provider, it ends the approval of the move. That provider's tokens could otherwise still complete it, with no record left to
+// deactivate the account. At the former provider, it is remembered in case the move is undone.
+func (r *Roster) noteDeletion(ctx context.Context, u chat.UserID) error {
 	known, err := r.s.account(ctx, u)
-	if err != nil || !approvesFor(&known.Account, r.prefix()) {
+	if err != nil {
 		return err
 	}
-	_, err = r.s.do(ctx, opLink, string(u), user.SetApproval{User: u})
+	if !approvesFor(&known.Account, r.prefix()) {
+		return r.s.noteHandle(ctx, opLink, deprovisionedHandle(r.prefix(), u), u)
+	}
+	was := known.Approval
+	ended := user.Approval{Address: cmp.Or(was.Address, string(was.Identity)), From: was.From, Missed: was.Identity, Miss: user.MissInactive}
+	_, err = r.s.do(ctx, opLink, string(u), user.SetApproval{User: u, Approval: ended})
 	return err
+}
+
+func deprovisionedHandle(prefix string, u chat.UserID) string {
+	return "deprovisioned-" + user.OriginHash(prefix+" "+string(u))
+}
+
+// hasLeftFormerProvider reports whether the provider from which an account has moved has since deactivated or deleted its SCIM record.
+func (s *Provisioning) hasLeftFormerProvider(ctx context.Context, a *user.Account) (bool, error) {
+	if a.Linked.Former == "" {
+		return false, nil
+	}
+	prefix := string(user.ProviderPrefix(a.Linked.Former))
+	page, err := s.Roster(prefix).Read(ctx, user.RecordOf(a.User))
+	if err != nil || len(page.Records) > 0 {
+		return err == nil && !page.Records[0].Active, err
+	}
+	deleted, err := ask(ctx, s.backend, user.HandleQuery{Handle: deprovisionedHandle(prefix, a.User)})
+	return deleted != "", err
 }
 
 // correctIdentity lets a linked account follow the new ID of its SCIM record. The person signs in as before until that ID has signed in,

@@ -22,7 +22,7 @@ func pastIdentityHandle(u chat.UserID, i int) string {
 
 // typedIdentity returns the approved identity if an administrator has merely typed it. It may be a colleague's.
 func typedIdentity(a *user.Account) chat.UserID {
-	if a.Approval.Address != "" {
+	if correctedBySCIM := sameProvider(a.Approval.From, a.Approval.Identity); correctedBySCIM || a.Approval.Address != "" {
 		return ""
 	}
 	return a.Approval.Identity

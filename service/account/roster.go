@@ -98,7 +98,7 @@ func (r *Roster) applyToAccount(ctx context.Context, o user.Order) error {
 	authority, err := r.authorityOver(ctx, o.User)
 	switch {
 	case err == nil && authority == noAuthority && o.Gone:
-		return r.cancelMove(ctx, o.User)
+		return r.noteDeletion(ctx, o.User)
 	case err != nil, authority == noAuthority:
 		return err
 	}

@@ -214,7 +214,7 @@ func (w *Webhook) fail(m *writes.Candidate, cause error, action, message string)
 	}
 	switch action {
 	case Allow:
-		return writes.Verdict{}, nil
+		return writes.Verdict{Unchecked: true}, nil
 	case reject:
 		return writes.Verdict{Rejected: true, BuiltIn: true}, nil
 	}

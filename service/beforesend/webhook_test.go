@@ -75,7 +75,7 @@ func TestFailures(t *testing.T) {
 	} {
 		for onFailure, want := range map[string]chat.Code{Retry: chat.Busy, Allow: chat.OK} {
 			got, err := newWebhook(t, onFailure, c.level, c.endpoint).Check(t.Context(), &writes.Candidate{Text: "hi"})
-			if got != (writes.Verdict{}) || chat.CodeOf(err) != want {
+			if got != (writes.Verdict{Unchecked: onFailure == Allow}) || chat.CodeOf(err) != want {
 				t.Errorf("%s with on_failure %s: got %+v, %v, want the code %q", name, onFailure, got, err, want)
 			}
 		}

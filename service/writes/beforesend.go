@@ -56,6 +56,7 @@ type Verdict struct {
 	Rejected  bool
 	Reason    string // why the message was rejected; may be empty
 	BuiltIn   bool   // Reason is the server's English text, not the application's
+	Unchecked bool   // allowed only because the endpoint is down
 	Rewritten bool
 	Text      string // the new text, if Rewritten is set
 }

@@ -1,6 +1,7 @@
 package writes
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -23,7 +24,7 @@ type decision struct {
 func decide(ctx context.Context, webhook BeforeSend, c *Candidate) (decision, error) {
 	v, err := webhook.Check(ctx, c)
 	switch {
-	case err != nil || v.Rejected:
+	case err != nil || v.Rejected || v.Unchecked:
 		return decision{Verdict: v}, err
 	case c.Poll && v.Rewritten:
 		v, err = rewritePoll(ctx, webhook, *c, v.Text)
@@ -54,10 +55,10 @@ func rewritePoll(ctx context.Context, webhook BeforeSend, c Candidate, replaceme
 		question = v.Text
 	}
 	var poll chat.NewPoll
-	if poll.Options, v, err = decideEach(ctx, webhook, c, options); err != nil {
+	if poll.Options, v, err = decideEach(ctx, webhook, c, options, replacement); err != nil {
 		return v, err
 	}
-	if code, _ := poll.Check(); v.Rejected || code != chat.OK {
+	if code, _ := poll.Check(); v.Rejected || code != chat.OK || !containsAll(replacement, poll.Options) {
 		return rejectionOr(v, "The options of this poll are not allowed. Change them, or send a plain message."), nil
 	}
 	return Verdict{Rewritten: true, Text: poll.Text(question)}, nil
@@ -69,20 +70,29 @@ func partOf(c Candidate, text, name string) *Candidate {
 	return &c
 }
 
-// decideEach asks about each item alone, and returns the new items or the first rejection. Text that is only added, such as a signature,
-// is ignored.
-func decideEach(ctx context.Context, webhook BeforeSend, c Candidate, items []string) (rewritten []string, _ Verdict, _ error) {
+// decideEach asks about each item alone, and returns the new items or the first rejection. It ignores text that is only added, and the
+// lines that the replacement for the whole list has too, such as a signature.
+func decideEach(ctx context.Context, webhook BeforeSend, c Candidate, items []string, replacement string) ([]string, Verdict, error) {
+	items, shared := slices.Clone(items), strings.Split(replacement, "\n")
 	for i, item := range items {
 		v, err := webhook.Check(ctx, partOf(c, item, letter(i)))
-		if err != nil || v.Rejected {
+		switch {
+		case err != nil || v.Rejected:
 			return nil, v, err
+		case v.Unchecked: // each further request would wait for the outage again
+			return items, Verdict{}, nil
+		case v.Rewritten && !strings.Contains(v.Text, item):
+			own := slices.DeleteFunc(strings.Split(v.Text, "\n"), func(line string) bool { return slices.Contains(shared, line) })
+			items[i] = cmp.Or(collapse(strings.Join(own, " ")), collapse(v.Text))
 		}
-		if v.Rewritten && !strings.Contains(v.Text, item) {
-			item = collapse(v.Text)
-		}
-		rewritten = append(rewritten, item)
 	}
-	return rewritten, Verdict{}, nil
+	return items, Verdict{}, nil
+}
+
+// containsAll reports whether a replacement still has the items that were allowed alone. Otherwise the endpoint has objected to more than
+// the markers, such as a combination of the parts.
+func containsAll(replacement string, items []string) bool {
+	return !slices.ContainsFunc(items, func(item string) bool { return !strings.Contains(replacement, item) })
 }
 
 // rejectionOr returns the application's rejection if it has given a reason, and otherwise one with a built-in reason.
@@ -95,8 +105,9 @@ func rejectionOr(v Verdict, reason string) Verdict {
 
 // decideLabels asks about the labels in requests of their own, so that nothing has to be cut out of the message's replacement text.
 //
-// The first request repeats the message's text, because a label alone could fail a rule such as a minimum length. That is enough for a bot.
-// A member's labels must also pass alone, because a rule may look only at the beginning or at the whole of a text.
+// The first request repeats the message's text, because a label alone could fail a rule such as a minimum length. That is enough for a bot,
+// which may also pass with its labels alone. A member's labels must pass both ways, because a rule may look at a combination of words, or
+// only at the beginning of a text.
 func decideLabels(ctx context.Context, webhook BeforeSend, c Candidate) (decision, error) {
 	list := itemList{marker: letter}
 	for _, b := range c.Buttons {
@@ -104,21 +115,28 @@ func decideLabels(ctx context.Context, webhook BeforeSend, c Candidate) (decisio
 	}
 	sent := partOf(c, c.Text+"\n\n"+list.String(), "labels")
 	v, err := webhook.Check(ctx, sent)
-	if err != nil {
+	switch {
+	case err != nil || v.Unchecked:
 		return decision{}, err
+	case v.Rejected && !c.fromBot:
+		return decision{Verdict: rejectionOr(v, labelsRejected)}, nil
 	}
 	labels, ok := list.items, !v.Rejected
 	if v.Rewritten {
 		_, labels, ok = list.readBack(sent.Text, v.Text)
 	}
 	if !ok || !c.fromBot {
-		alone, v, err := decideEach(ctx, webhook, c, list.items)
-		if err != nil || v.Rejected {
-			return decision{Verdict: rejectionOr(v, labelsRejected)}, err
+		alone, single, err := decideEach(ctx, webhook, c, list.items, v.Text)
+		isCombinationRefused := !ok && !c.fromBot && !containsAll(v.Text, alone)
+		if err != nil || single.Rejected || isCombinationRefused {
+			return decision{Verdict: rejectionOr(single, labelsRejected)}, err
 		}
-		if !ok || slices.Equal(labels, list.items) {
-			labels = alone
+		for i := range alone {
+			if ok && (alone[i] == list.items[i] || strings.Contains(alone[i], labels[i])) { // the list tells a signature from the label
+				alone[i] = labels[i]
+			}
 		}
+		labels = alone
 	}
 	if slices.Equal(labels, list.items) {
 		return decision{}, nil

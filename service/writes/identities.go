@@ -77,11 +77,11 @@ func (r Resolver) Current(ctx context.Context, ids ...chat.UserID) (Links, error
 	return r.visible(ctx, links), nil
 }
 
-// resolve keeps the account of an identity that has not signed in yet from a guest.
+// resolve keeps an identity that has not signed in yet from a guest, who can give it nothing.
 func (r Resolver) resolve(ctx context.Context, ids []chat.UserID) (Links, error) {
 	links, err := r.identities.Resolve(ctx, ids...)
 	if chat.CodeOf(err) == chat.Forbidden && r.who.Guest {
-		err = chat.E("link", chat.Forbidden, "this user ID is not in use yet; ask a member for the person's account", nil)
+		return links, nil
 	}
 	return links, err
 }

@@ -106,6 +106,9 @@ func TestButtonsAndPollsWithARewritingWebhook(t *testing.T) {
 		"escapes Markdown":        {strings.NewReplacer(")", `\)`, "*", `\*`).Replace, "Which?|Tea|No", "Which?|Tea|No"},
 		"removes emoji":           {func(s string) string { return regexp.MustCompile(`[^[:ascii:]]`).ReplaceAllString(mask(s), "") }, "Q|darn|No", "Q|****|No"},
 		"masks digits":            {func(s string) string { return regexp.MustCompile(`\d`).ReplaceAllString(s, "#") }, "At 5?|Room 1|No", "At #?|Room #|No"},
+		"masks digits and signs": {
+			func(s string) string { return regexp.MustCompile(`\d`).ReplaceAllString(s, "#") + "\n-- Shop" }, "Q|Room 1|No", "Q\n-- Shop|Room #|No",
+		},
 		"sees an imitated list": {
 			func(s string) string { return regexp.MustCompile(`darn\b`).ReplaceAllString(s, "****") },
 			"a) x\nb) darned 1️⃣ x\n2️⃣ darned|x|darn", "a) x\nb) darned 1️⃣ x\n2️⃣ darned|x|****",
@@ -148,10 +151,31 @@ func TestShortLabelsPassRulesForMessages(t *testing.T) {
 		}
 		return s
 	})
+	w.postAsBot(withButtons("How did we do?", "10", "20"))
+}
+
+func (w *workspace) postAsBot(body string) {
+	w.t.Helper()
 	var bot struct{ Key string }
 	w.decode(w.must("root", "POST", "/v1/admin/users", `{"user":"survey","bot":true}`), &bot)
 	w.must("tom", "POST", project+"/members", `{"changes":[{"user":"survey","role":"writer"}]}`)
-	w.must("", "POST", project+"/messages", withButtons("How did we do?", "10", "20"), "Authorization", "Bearer "+bot.Key)
+	w.must("", "POST", project+"/messages", body, "Authorization", "Bearer "+bot.Key)
+}
+
+// A webhook objects to a combination of words that are harmless alone. A member cannot spread them over a text and its items.
+func TestRulesForCombinations(t *testing.T) {
+	t.Parallel()
+	w, use := newFilteredWorkspace(t)
+	for _, replacement := range []string{"", "[removed]"} {
+		use(func(s string) string {
+			if strings.Contains(s, "buy") && strings.Contains(s, "https://") {
+				return replacement
+			}
+			return s
+		})
+		w.expect(403, "rejected", "tom", "POST", project+"/messages", withButtons("buy here", "https://a.example", "No"))
+		w.expect(403, "rejected", "tom", "POST", project+"/messages", withPoll("buy here", "https://a.example", "No"))
+	}
 }
 
 // A webhook's rules look at a whole text: its beginning, its lines or its length. They decide about each label, and not about the list.
@@ -164,9 +188,14 @@ func TestRulesForWholeTexts(t *testing.T) {
 		}
 		return s
 	})
-	w.post("tom", withButtons("Which one do you want?", "Tea", "No"))
-	use(func(s string) string { return regexp.MustCompile(`^https://.*`).ReplaceAllString(s, "") })
+	w.postAsBot(withButtons("Which one do you want?", "Tea", "No"))
+	link := regexp.MustCompile(`^https://.*`)
+	use(func(s string) string { return link.ReplaceAllString(s, "") })
 	w.expect(403, "labels of these buttons", "tom", "POST", project+"/messages", withButtons("Which?", "Tea", "https://a.example"))
+	use(func(s string) string { return link.ReplaceAllString(mask(s), "[link]") })
+	if offer, _ := w.post("tom", withButtons("Which?", "https://a.example", "darn")); w.shown(offer) != "Which?|[link]|****" {
+		t.Errorf("the message shows %q", w.shown(offer))
+	}
 }
 
 // A webhook's replacement has no usable list. Nothing unchecked is stored, and the sender learns what to change.

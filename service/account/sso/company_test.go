@@ -107,6 +107,12 @@ func (c *company) mustProvision(provider, path, externalID string, active bool) 
 	return path
 }
 
+func (c *company) deprovision(provider, path string) {
+	c.t.Helper()
+	id, _ := chat.ParseClientID(strings.TrimPrefix(path, "/Users/"))
+	c.succeeds(c.accounts.Roster(provider+":").Remove(c.t.Context(), id))
+}
+
 // link runs link-sso, and checks the result and a part of its note.
 func (c *company) link(u chat.UserID, to string, o account.LinkOptions, state, note string) {
 	c.t.Helper()

@@ -191,30 +191,53 @@ func TestIdentityOfAColleague(t *testing.T) {
 	c.wantStatus("staff:ann", user.StatusRevoked)
 }
 
-// A move is undone. The former provider's deactivation applies again, and the new provider's groups no longer own the administrator's role.
-func TestUndoneMoveReturnsToTheFormerProvider(t *testing.T) {
+// A move is undone after one of the providers has deprovisioned the person. The account must stay disabled, or become so, and the new
+// provider's groups no longer own the administrator's role.
+func TestUndoneMoveReadmitsNobody(t *testing.T) {
 	t.Parallel()
-	c, ctx := newCompany(t), t.Context()
-	record := c.mustProvision("staff", "", "ann", true)
-	c.link("staff:ann", "", toCorp, account.LinkWaiting, "")
-	c.wantEntry("corp", "ann", "staff:ann")
-	c.succeeds(c.accounts.Provision(ctx, "staff:ann", account.ExternalProfile{Admin: new(true)}))
-	c.mustProvision("staff", record, "ann", false)
-	c.unlink("staff:ann", "corp:", account.LinkUndone)
-	c.wantStatus("staff:ann", user.StatusRevoked)
-	if described, err := c.accounts.Identity(ctx, "staff:ann"); err != nil || described.Admin {
-		t.Errorf("the account keeps %+v (%v)", described, err)
+	for _, provider := range []string{"staff", "corp"} {
+		for _, deletes := range []bool{false, true} {
+			c, ctx := newCompany(t), t.Context()
+			records := map[string]string{"staff": c.mustProvision("staff", "", "ann", true)}
+			c.link("staff:ann", "", toCorp, account.LinkWaiting, "")
+			records["corp"] = c.mustProvision("corp", "", "ann", true)
+			c.wantEntry("corp", "ann", "staff:ann")
+			c.succeeds(c.accounts.Provision(ctx, "staff:ann", account.ExternalProfile{Admin: new(true)}))
+			if deletes {
+				c.deprovision(provider, records[provider])
+			} else {
+				c.mustProvision(provider, records[provider], "ann", false)
+			}
+			c.unlink("staff:ann", "corp:", account.LinkUndone)
+			c.wantStatus("staff:ann", user.StatusRevoked)
+			if described, err := c.accounts.Identity(ctx, "staff:ann"); err != nil || described.Admin {
+				t.Errorf("the account keeps %+v (%v)", described, err)
+			}
+		}
 	}
+}
+
+// SCIM has matched an approval by its address. Withdrawing it must not give a disabled person a new account.
+func TestWithdrawalReadmitsNobody(t *testing.T) {
+	t.Parallel()
+	c := newCompany(t)
+	c.link("lee", "ann@example.org", toStaff, account.LinkWaiting, "")
+	c.mustProvision("staff", "", "ann", true)
+	c.succeeds(c.accounts.Disable(t.Context(), "lee", true))
+	c.unlink("lee", "", account.LinkUndone)
+	c.wantEntry("staff", "ann", "")
 }
 
 // The new provider deletes a person before their move has taken effect. Its tokens must not complete the move.
 func TestDeletionCancelsAMove(t *testing.T) {
 	t.Parallel()
-	c, ctx := newCompany(t), t.Context()
+	c := newCompany(t)
 	c.wantEntry("staff", "ann", "staff:ann")
 	c.link("staff:ann", "", toCorp, account.LinkWaiting, "")
-	id, _ := chat.ParseClientID(strings.TrimPrefix(c.mustProvision("corp", "", "ann", true), "/Users/"))
-	c.succeeds(c.accounts.Roster("corp:").Remove(ctx, id))
+	c.deprovision("corp", c.mustProvision("corp", "", "ann", true))
+	if got := c.known("staff:ann").Approval; got.Miss != user.MissInactive {
+		t.Errorf("the account is no longer listed as waiting: %+v", got)
+	}
 	if who, _ := c.verifier().Verify("corp:ann"); who.User == "staff:ann" {
 		t.Error("the token has completed the move")
 	}
@@ -252,6 +275,20 @@ func TestErasureAfterACorrectedID(t *testing.T) {
 	c.succeeds(c.accounts.Erase(t.Context(), "lee"))
 	if c.known("staff:ann").Erasure == 0 {
 		t.Error("the second account is not erased")
+	}
+}
+
+// SCIM has changed the ID of a linked person, who has not signed in with it yet. Their erasure includes that record.
+func TestErasureDuringACorrection(t *testing.T) {
+	t.Parallel()
+	c := newCompany(t)
+	c.link("lee", "staff:ann", toStaff, account.LinkDone, "")
+	record := c.mustProvision("staff", "", "ann", true)
+	c.wantEntry("staff", "ann", "lee")
+	c.mustProvision("staff", record, "renamed", true)
+	c.succeeds(c.accounts.Erase(t.Context(), "lee"))
+	if _, status := c.provision("staff", record, "renamed", true); status != 404 {
+		t.Errorf("the SCIM record returns %d", status)
 	}
 }
 
