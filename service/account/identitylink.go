@@ -256,19 +256,24 @@ func (s *Provisioning) unlink(ctx context.Context, a *user.Account) error {
 	if err := s.releaseIdentity(ctx, a, identity); err != nil {
 		return err
 	}
-	left, err := s.hasLeftFormerProvider(ctx, a)
-	if err == nil && left {
+	former, err := s.standingAtFormerProvider(ctx, a)
+	if err == nil && former == deletedSince {
 		err = s.setDisabled(ctx, user.ByOperator, a.User, true)
 	}
 	if err != nil {
 		return err
 	}
-	_, err = s.do(context.WithoutCancel(ctx), opLink, string(a.User), user.UnlinkIdentity{User: a.User, Identity: identity})
+	ctx = context.WithoutCancel(ctx)
+	_, err = s.do(ctx, opLink, string(a.User), user.UnlinkIdentity{User: a.User, Identity: identity})
 	s.access.ended(a.User, err)
-	if err == nil {
-		s.signIn.Record(ctx, a.User, Event{Name: SSOUnlinked})
+	if err != nil {
+		return err
 	}
-	return err
+	s.signIn.Record(ctx, a.User, Event{Name: SSOUnlinked})
+	if wouldReadmit := former == stillActive && a.Flags&user.Disabled != 0; wouldReadmit || a.Linked.Former == "" {
+		return nil
+	}
+	return s.moveRecord(ctx, a.Linked.Former, a.User, a.User) // applies what the former provider has changed since the move
 }
 
 // releaseSuppliedAddress frees an address that a linked account has only from its identity, so that the identity's own account can have it.

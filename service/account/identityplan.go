@@ -104,6 +104,9 @@ func (s *Provisioning) LinkAccount(ctx context.Context, by auth.Principal, t Lin
 		}
 		return out, err
 	}
+	if plan.Identity != stored.Identity {
+		plan.noteInheritance(a)
+	}
 	if o.DryRun {
 		return plan.LinkOutcome, nil
 	}
@@ -338,6 +341,7 @@ func (s *Provisioning) UnlinkAccount(ctx context.Context, by auth.Principal, t L
 	if err == nil && unlinks {
 		err = s.noteLeftovers(ctx, &known.Account, &out)
 	}
+	out.noteInheritance(&known.Account)
 	if err == nil && !o.DryRun && approval.Exists() {
 		err = s.withdraw(ctx, &known.Account)
 	}
@@ -347,14 +351,29 @@ func (s *Provisioning) UnlinkAccount(ctx context.Context, by auth.Principal, t L
 	return out.settle(err)
 }
 
+// noteInheritance names what the identity of a withdrawn approval takes over from the account, in case its address was a colleague's.
+func (o *LinkOutcome) noteInheritance(a *user.Account) {
+	identity := string(a.Approval.Identity)
+	if identity == "" || typedIdentity(a) != "" {
+		return
+	}
+	if a.Flags&user.Guest != 0 {
+		o.addNote(identity + " becomes a guest; if that is someone else, run chatnode user guest " + identity + " --off")
+	}
+	if a.Flags&user.Disabled != 0 {
+		o.addNote(identity + " is disabled; if that is someone else, run chatnode user enable " + identity)
+	}
+}
+
 // noteLeftovers names what a provider has changed and unlinking cannot safely take back, in case the link was to the wrong person.
 func (s *Provisioning) noteLeftovers(ctx context.Context, a *user.Account, out *LinkOutcome) error {
-	left, err := s.hasLeftFormerProvider(ctx, a)
-	if err != nil {
+	switch former, err := s.standingAtFormerProvider(ctx, a); {
+	case err != nil:
 		return err
-	}
-	if left {
-		out.addNote("is disabled, because the former provider has deprovisioned the person")
+	case former == deactivatedSince:
+		out.addNote("is disabled until the former provider reactivates the person")
+	case former == deletedSince:
+		out.addNote("is disabled until you run chatnode user enable " + string(a.User) + ", because the former provider has deleted the person")
 	}
 	described, err := s.directory.Identity(ctx, a.User)
 	if a.Flags&user.Guest != 0 {

@@ -118,18 +118,32 @@ func deprovisionedHandle(prefix string, u chat.UserID) string {
 	return "deprovisioned-" + user.OriginHash(prefix+" "+string(u))
 }
 
-// hasLeftFormerProvider reports whether the provider from which an account has moved has since deactivated or deleted its SCIM record.
-func (s *Provisioning) hasLeftFormerProvider(ctx context.Context, a *user.Account) (bool, error) {
+// formerStanding is what the provider from which an account has moved has since done with its SCIM record.
+type formerStanding uint8
+
+const (
+	stillActive formerStanding = iota // also without a former provider or a record
+	deactivatedSince
+	deletedSince
+)
+
+func (s *Provisioning) standingAtFormerProvider(ctx context.Context, a *user.Account) (formerStanding, error) {
 	if a.Linked.Former == "" {
-		return false, nil
+		return stillActive, nil
 	}
 	prefix := string(user.ProviderPrefix(a.Linked.Former))
 	page, err := s.Roster(prefix).Read(ctx, user.RecordOf(a.User))
-	if err != nil || len(page.Records) > 0 {
-		return err == nil && !page.Records[0].Active, err
+	switch {
+	case err != nil, len(page.Records) > 0 && page.Records[0].Active:
+		return stillActive, err
+	case len(page.Records) > 0:
+		return deactivatedSince, nil
 	}
 	deleted, err := ask(ctx, s.backend, user.HandleQuery{Handle: deprovisionedHandle(prefix, a.User)})
-	return deleted != "", err
+	if deleted != "" {
+		return deletedSince, nil
+	}
+	return stillActive, err
 }
 
 // correctIdentity lets a linked account follow the new ID of its SCIM record. The person signs in as before until that ID has signed in,

@@ -92,7 +92,8 @@ func decideEach(ctx context.Context, webhook BeforeSend, c Candidate, items []st
 // containsAll reports whether a replacement still has the items that were allowed alone. Otherwise the endpoint has objected to more than
 // the markers, such as a combination of the parts.
 func containsAll(replacement string, items []string) bool {
-	return !slices.ContainsFunc(items, func(item string) bool { return !strings.Contains(replacement, item) })
+	replacement = collapse(replacement)
+	return !slices.ContainsFunc(items, func(item string) bool { return !strings.Contains(replacement, collapse(item)) })
 }
 
 // rejectionOr returns the application's rejection if it has given a reason, and otherwise one with a built-in reason.
@@ -131,9 +132,9 @@ func decideLabels(ctx context.Context, webhook BeforeSend, c Candidate) (decisio
 		if err != nil || single.Rejected || isCombinationRefused {
 			return decision{Verdict: rejectionOr(single, labelsRejected)}, err
 		}
-		for i := range alone {
-			if ok && (alone[i] == list.items[i] || strings.Contains(alone[i], labels[i])) { // the list tells a signature from the label
-				alone[i] = labels[i]
+		if ok {
+			if alone, ok = mergeRewrites(list.items, labels, alone); !ok {
+				return decision{Verdict: rejectionOr(Verdict{}, labelsRejected)}, nil
 			}
 		}
 		labels = alone
@@ -149,6 +150,21 @@ func decideLabels(ctx context.Context, webhook BeforeSend, c Candidate) (decisio
 		return decision{Verdict: rejectionOr(Verdict{}, labelsRejected)}, nil
 	}
 	return decision{buttons: buttons}, nil
+}
+
+// mergeRewrites combines the rewrites of each label in the list and alone. It fails if they differ, because neither would satisfy both rules.
+func mergeRewrites(sent, inList, alone []string) (merged []string, ok bool) {
+	for i := range sent {
+		switch {
+		case alone[i] == sent[i], strings.Contains(alone[i], inList[i]): // the list tells a signature from the label
+			merged = append(merged, inList[i])
+		case inList[i] == sent[i]:
+			merged = append(merged, alone[i])
+		default:
+			return nil, false
+		}
+	}
+	return merged, true
 }
 
 const labelsRejected = "The labels of these buttons are not allowed. Change them, or send the message without buttons."

@@ -105,6 +105,7 @@ func TestButtonsAndPollsWithARewritingWebhook(t *testing.T) {
 		"wraps":                   {func(s string) string { return "<p>" + s + "</p>" }, "Which?|Tea|No", "<p>Which?</p>|Tea|No"},
 		"escapes Markdown":        {strings.NewReplacer(")", `\)`, "*", `\*`).Replace, "Which?|Tea|No", "Which?|Tea|No"},
 		"removes emoji":           {func(s string) string { return regexp.MustCompile(`[^[:ascii:]]`).ReplaceAllString(mask(s), "") }, "Q|darn|No", "Q|****|No"},
+		"removes an inner emoji":  {strings.NewReplacer("\u20e3", "", "🍕", "").Replace, "Q|Big 🍕 night|No", "Q|Big night|No"},
 		"masks digits":            {func(s string) string { return regexp.MustCompile(`\d`).ReplaceAllString(s, "#") }, "At 5?|Room 1|No", "At #?|Room #|No"},
 		"masks digits and signs": {
 			func(s string) string { return regexp.MustCompile(`\d`).ReplaceAllString(s, "#") + "\n-- Shop" }, "Q|Room 1|No", "Q\n-- Shop|Room #|No",
@@ -176,6 +177,13 @@ func TestRulesForCombinations(t *testing.T) {
 		w.expect(403, "rejected", "tom", "POST", project+"/messages", withButtons("buy here", "https://a.example", "No"))
 		w.expect(403, "rejected", "tom", "POST", project+"/messages", withPoll("buy here", "https://a.example", "No"))
 	}
+	use(func(s string) string {
+		if strings.Contains(s, "buy") {
+			s = strings.ReplaceAll(s, "https://a.example", "[link]")
+		}
+		return mask(s)
+	})
+	w.expect(403, "rejected", "tom", "POST", project+"/messages", withButtons("buy here", "darn https://a.example", "No"))
 }
 
 // A webhook's rules look at a whole text: its beginning, its lines or its length. They decide about each label, and not about the list.

@@ -122,12 +122,13 @@ func (c *company) link(u chat.UserID, to string, o account.LinkOptions, state, n
 	}
 }
 
-func (c *company) unlink(u chat.UserID, prefix, state string) {
+func (c *company) unlink(u chat.UserID, prefix, state string) (note string) {
 	c.t.Helper()
 	got, err := c.accounts.UnlinkAccount(c.t.Context(), auth.Principal{}, account.LinkTarget{User: u}, account.LinkOptions{Prefix: prefix})
 	if err != nil || got.State != state {
 		c.t.Fatalf("unlinking %s: %+v, %v; want %s", u, got, err, state)
 	}
+	return got.Note
 }
 
 func (c *company) known(u chat.UserID) user.Known {

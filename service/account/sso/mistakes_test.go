@@ -213,6 +213,10 @@ func TestUndoneMoveReadmitsNobody(t *testing.T) {
 			if described, err := c.accounts.Identity(ctx, "staff:ann"); err != nil || described.Admin {
 				t.Errorf("the account keeps %+v (%v)", described, err)
 			}
+			if provider == "staff" && !deletes {
+				c.mustProvision("staff", records["staff"], "ann", true)
+				c.wantEntry("staff", "ann", "staff:ann")
+			}
 		}
 	}
 }
@@ -224,7 +228,9 @@ func TestWithdrawalReadmitsNobody(t *testing.T) {
 	c.link("lee", "ann@example.org", toStaff, account.LinkWaiting, "")
 	c.mustProvision("staff", "", "ann", true)
 	c.succeeds(c.accounts.Disable(t.Context(), "lee", true))
-	c.unlink("lee", "", account.LinkUndone)
+	if note := c.unlink("lee", "", account.LinkUndone); !strings.Contains(note, "user enable staff:ann") {
+		t.Errorf("the note does not name the identity that stays disabled: %q", note)
+	}
 	c.wantEntry("staff", "ann", "")
 }
 
