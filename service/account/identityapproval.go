@@ -66,6 +66,9 @@ func (s *Provisioning) AccountForSignIn(ctx context.Context, who Arrival) (chat.
 	case err != nil:
 		return "", err
 	case !waiting.Exists:
+		if err := s.missOther(ctx, who); err != nil {
+			return "", err
+		}
 	case !who.Verified:
 		return who.Identity, s.missUnverified(ctx, &waiting.Account, who.Identity)
 	default:
@@ -140,6 +143,28 @@ func (s *Provisioning) missUnverified(ctx context.Context, waiting *user.Account
 		return err
 	}
 	return reason
+}
+
+// missOther handles a newcomer whose address SCIM has given to another identity. If an account awaits that one, it may be a wrong mapping.
+func (s *Provisioning) missOther(ctx context.Context, who Arrival) error {
+	if !who.Verified || s.deps.Store.Level() < fsm.Level9 {
+		return nil
+	}
+	if own, err := s.account(ctx, who.Identity); err != nil || own.Exists {
+		return err
+	}
+	expected, err := s.identityWith(ctx, who.Prefix, foldAddress(who.Address))
+	switch {
+	case chat.CodeOf(err) == chat.Conflict: // the address is ambiguous, or its user is inactive
+		return nil
+	case err != nil, expected == "", expected == who.Identity:
+		return err
+	}
+	waiting, err := s.holderOf(ctx, user.IdentityHandle(expected))
+	if err != nil || waiting.Approval.Identity != expected {
+		return err
+	}
+	return s.noteMiss(ctx, &waiting.Account, who.Identity, user.MissOther, cannotLink("SCIM has its address for %s, which the account awaits", expected))
 }
 
 // noteMiss logs and stores why an identity was not linked to the account that awaited it.
