@@ -24,7 +24,8 @@ func (r *Run) watchBacklog(ctx context.Context) (stop func() map[string]float64)
 		most := make(map[string]float64)
 		for range mono.Ticks(ctx, time.Second) {
 			for name, metric := range backlogMetrics {
-				if values, err := r.Target.Metric(ctx, metric); err == nil { // the workload itself reports a node that is down
+				// The workload itself reports a node that is down. A metric that no node shows must not become a 0.
+				if values, err := r.Target.Metric(ctx, metric); err == nil && len(values) > 0 {
 					most[name] = slices.Max(append(values, most[name]))
 				}
 			}

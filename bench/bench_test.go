@@ -73,6 +73,44 @@ func TestResultLines(t *testing.T) {
 	}
 }
 
+// Readable output explains each term once, and omits what was not measured. It is rejected as a result file, with the way out.
+func TestText(t *testing.T) {
+	h := bench.NewHistogram()
+	h.Record(time.Millisecond)
+	r := bench.Result{Workload: "failover", Latency: map[string]bench.Latency{"gap": h.Latency()}, Resources: bench.Resources{NodeCPUPerOpUS: 5}}
+	var b bytes.Buffer
+	text := bench.NewText(&b)
+	for range 2 {
+		if err := text.Add(r); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if got := b.String(); strings.Count(got, "# gap: The longest wait") != 1 || strings.Contains(got, "to disk") {
+		t.Errorf("the text is:\n%s", got)
+	}
+	if _, err := bench.ReadResults(&b); err == nil || !strings.Contains(err.Error(), "--out results.jsonl") {
+		t.Errorf("reading the text gives %v", err)
+	}
+}
+
+// The latencies of every workload have an explanation.
+func TestEveryLatencyIsExplained(t *testing.T) {
+	for workload, names := range map[string]string{
+		"throughput": "ack read", "latency": "ack end_to_end", "fanout": "delivery", "connections": "connect ack",
+		"failover": "gap worst_gap calm send_pause receive_before read_after",
+		"mixed":    "ack served delivery list mention open connect push lag ack_stage_01",
+		"live":     "first delivery others others_calm", "audience": "join delivery delivery_steady comment_flood bystander_crash",
+		"storm": "calm others victims resume", "grow": "before moves joins moves_end_to_end", "sync": "first_screen sync ack live_row",
+		"presence": "online offline answer", "search": "search against", "changes": "ack commit_to_consumer", "scale": "delivery",
+	} {
+		for name := range strings.FieldsSeq(names) {
+			if bench.Explain(workload, name).Meaning == "" {
+				t.Errorf("%s of %s has no explanation", name, workload)
+			}
+		}
+	}
+}
+
 func FuzzReadResults(f *testing.F) {
 	f.Add([]byte(`{"workload":"w","latency":{"ack":{"hdr":"HISTFAAA"}}}`))
 	f.Add([]byte("{}\n\n[]"))

@@ -43,6 +43,7 @@ var FailoverFaults = map[string]string{
 	"replace":   "add a new node, and remove that node from the cluster",
 	"transfer":  "transfer leadership repeatedly for --pause",
 	"rolling":   "restart all nodes gracefully, one at a time",
+	"manual":    "ask you to stop, kill or disconnect a node, and wait for that (requires --target)",
 }
 
 // CutsNetwork reports whether the fault needs a cluster with a network of its
@@ -51,10 +52,14 @@ func (w Failover) CutsNetwork() bool { return w.Fault == "partition" || w.Fault 
 
 // Harmless reports whether the fault may be given to a cluster that was not made
 // for the run.
-func (w Failover) Harmless() bool { return w.Fault == "transfer" }
+func (w Failover) Harmless() bool { return w.Fault == "transfer" || w.Manual() }
+
+// Manual reports whether the operator causes the fault.
+func (w Failover) Manual() bool { return w.Fault == "manual" }
 
 // ErrNotSpawned says that a fault is not for a cluster that others may use.
-var ErrNotSpawned = errors.New("failover: this fault can be injected only into a spawned cluster; use --spawn")
+var ErrNotSpawned = errors.New("failover: this fault can be injected only into a spawned cluster; use --spawn, " +
+	"or measure a running cluster with --fault transfer or --fault manual")
 
 // DefaultFailover kills a leader twenty times.
 func DefaultFailover() Failover {
@@ -86,13 +91,47 @@ func (w Failover) Validate() error {
 // fault.
 const shortestGap = 10 * time.Millisecond
 
+// Suits returns an error unless the fault is for a temporary cluster of that many nodes, or with 0 for an existing cluster.
+func (w Failover) Suits(spawned int) error {
+	switch {
+	case spawned == 0 && !w.Harmless():
+		return ErrNotSpawned
+	case spawned > 0 && w.Manual():
+		return errors.New("failover: the fault manual requires --target; use --fault kill for a temporary cluster")
+	case spawned > 0 && spawned < 3:
+		return errors.New("failover: needs at least three nodes")
+	}
+	return nil
+}
+
+// check returns an error unless the cluster can take the fault.
+func (w Failover) check(ctx context.Context, t *target.Target) error {
+	if t.Spawned() {
+		return w.Suits(len(t.Nodes))
+	}
+	if err := w.Suits(0); err != nil {
+		return err
+	}
+	// People may depend on this cluster, so it must have a replica to spare in every Raft group.
+	s, err := t.Status(ctx)
+	if err != nil {
+		return fmt.Errorf("failover: cannot read the cluster's status, which requires the auth secret or an administrator's token: %w", err)
+	}
+	if s.Health != "healthy" {
+		return fmt.Errorf("failover: the cluster is %s, so a fault could cause an outage; repair it first: %s", s.Health, strings.Join(s.Reasons, "; "))
+	}
+	for _, g := range s.Groups {
+		if n := g.RunningVoters(); n < 3 {
+			return fmt.Errorf("failover: needs at least three nodes with a replica of each Raft group, but Raft group %d has %d", g.Group, n)
+		}
+	}
+	return nil
+}
+
 // Run repeats the fault and gives one result.
 func (w Failover) Run(ctx context.Context, r *Run) error {
-	if !r.Target.Spawned() && !w.Harmless() {
-		return ErrNotSpawned
-	}
-	if len(r.Target.Nodes) < 3 {
-		return errors.New("failover: needs at least three nodes")
+	if err := w.check(ctx, r.Target); err != nil {
+		return err
 	}
 	p, err := w.open(ctx, r)
 	if err != nil {
@@ -144,7 +183,9 @@ func (p *probes) repeat(ctx context.Context, rnd *rand.Rand, calm *Histogram) ([
 	if err != nil {
 		return nil, err
 	}
-	p.avoid.Store(int32(victim))
+	if p.r.Target.Spawned() { // the addresses of a running cluster do not tell which node is which
+		p.avoid.Store(int32(victim))
+	}
 	start := time.Now()
 	if err := p.recovered(ctx, start); err != nil {
 		return nil, err
@@ -170,10 +211,14 @@ func (p *probes) repeat(ctx context.Context, rnd *rand.Rand, calm *Histogram) ([
 // repairs it.
 func (p *probes) breakNode(ctx context.Context, victim int, rnd *rand.Rand) error {
 	n := p.r.Target.Nodes[victim]
-	p.mark(p.w.Fault + " " + n.ID)
+	if !p.w.Harmless() { // the other faults have no victim, and set their own marks
+		p.mark(p.w.Fault + " " + n.ID)
+	}
 	fault := time.Now()
 	p.measure(fault)
 	switch p.w.Fault {
+	case "manual":
+		return p.manual(ctx)
 	case "kill":
 		return p.restart(ctx, n, n.Kill)
 	case "stop":
@@ -263,22 +308,27 @@ func (p *probes) rolling(ctx context.Context) error {
 const stormStep = 50 * time.Millisecond
 
 func (p *probes) storm(ctx context.Context, rnd *rand.Rand) error {
-	nodes := p.r.Target.Nodes
 	s, err := p.r.Target.Status(ctx)
 	if err != nil {
 		return err
 	}
+	p.mark("transfers")
+	transferred, refusal := false, errors.New("--pause is too short")
 	for end := time.Now().Add(p.w.Pause); time.Now().Before(end); {
 		g := s.Groups[rnd.IntN(len(s.Groups))]
-		to := nodes[rnd.IntN(len(nodes))]
-		if g.Group != 0 {
+		if g.Group != 0 && len(g.Replicas) > 0 {
 			// Refused while another transfer of the group is under way, or when
 			// it leads already: a storm does not ask.
-			_ = p.r.Target.Transfer(ctx, g.Group, to.ID)
+			refusal = p.r.Target.Transfer(ctx, g.Group, g.Replicas[rnd.IntN(len(g.Replicas))].Node)
+			transferred = transferred || refusal == nil
 		}
 		if !mono.Sleep(ctx, stormStep) {
 			return ctx.Err()
 		}
 	}
+	if !transferred {
+		return fmt.Errorf("no leadership was transferred, so there is no failover to measure: %w", refusal)
+	}
+	p.mark("end")
 	return p.recovered(ctx, time.Now().Add(servedAgain))
 }

@@ -1,33 +1,35 @@
 #!/usr/bin/env bash
 # Measures throughput, latency and failover, and prints them as a table. Requires jq.
 #
-#   bench/figures.sh [DIR]      if DIR is given, the results are saved there as JSON lines for chatbench report
+#   bench/figures.sh [DIR]      saves the results and report.html in DIR (default: results/figures-DATE-TIME)
 #
 # Environment: BIN, the chatnode binary to measure (default: bin/chatnode).
 set -euo pipefail
 command -v jq >/dev/null || { echo "figures: install jq, which reads the results" >&2; exit 2; }
-if (($#)); then
-	mkdir -p "$1"
-	out=$(realpath "$1")
-else
-	out=$(mktemp -d)
-	trap 'rm -rf "$out"' EXIT
-fi
+out=${1:-results/figures-$(date +%Y%m%d-%H%M%S)}
+mkdir -p "$out"
 bin=$(realpath "$(dirname "$0")/../bin")
 node=${BIN:-$bin/chatnode}
 
 runs=0
+files=()
+report() { # also after a failure or an interrupt, with the runs that have finished
+	((${#files[@]} == 0)) || "$bin/chatbench" report "${files[@]}" --out "$out/report.html"
+}
+trap report EXIT
+
 run() { # WORKLOAD FLAGS…
 	results=$out/$((++runs))-$1.jsonl
 	command="\`$*\`"
 	"$bin/chatbench" "$@" --spawn 3 --binary "$node" --quiet >"$results"
+	files+=("$results")
 }
 
 # The jq function n rounds to three significant digits, because results vary by much more between runs.
 formats='
 def n: if . <= 0 then 0 else (log10 | floor - 2) as $e
   | if $e < 0 then (. * pow(10; -$e) | round) / pow(10; -$e) else (. / pow(10; $e) | round) * pow(10; $e) end end;
-def ms(name): .latency[name] | "\(.p50_ms | n) / \(.p99_ms | n) ms";
+def ms(name): .latency[name] | if (.count // 0) == 0 then "not measured" else "\(.p50_ms | n) / \(.p99_ms | n) ms" end;
 def failed: [.errors[]?] | add | if . > 0 then " (\(.) failed)" else "" end;'
 
 figure() { # NAME TEMPLATE [LABEL]: prints a table row from the last run; TEMPLATE is a jq string
@@ -38,6 +40,8 @@ figure() { # NAME TEMPLATE [LABEL]: prints a table row from the last run; TEMPLA
 }
 
 "$node" version
+echo
+echo 'A pair of times is the median and the 99th percentile.'
 echo
 echo '| Measurement | Result | Command (`chatbench … --spawn 3`) |'
 echo '|---|---|---|'

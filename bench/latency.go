@@ -169,11 +169,11 @@ func (w LatencyLoad) point(ctx context.Context, r *Run, convs []chat.ConvID, rat
 		return err
 	}
 	elections(&res)
-	r.say("%s: ack p50 %.2f p99 %.2f ms, to a subscriber p50 %.2f p99 %.2f ms", label,
-		res.Latency["ack"].P50, res.Latency["ack"].P99, res.Latency["end_to_end"].P50, res.Latency["end_to_end"].P99)
 	if err := ctx.Err(); err != nil {
 		return err
 	}
+	r.say("%s: ack p50 %.2f p99 %.2f ms, to a subscriber p50 %.2f p99 %.2f ms", label,
+		res.Latency["ack"].P50, res.Latency["ack"].P99, res.Latency["end_to_end"].P50, res.Latency["end_to_end"].P99)
 	return r.Sink.Add(res)
 }
 

@@ -50,7 +50,12 @@ type probe struct {
 func (w Failover) open(ctx context.Context, r *Run) (*probes, error) {
 	p := &probes{w: w, r: r, begin: time.Now(), step: seriesStep}
 	var err error
-	if p.clients, err = r.dial(ctx, len(r.Target.Nodes), probing); err != nil {
+	if w.Manual() {
+		p.clients, err = r.dialRoaming(ctx)
+	} else {
+		p.clients, err = r.dial(ctx, len(r.Target.Nodes), probing)
+	}
+	if err != nil {
 		return nil, err
 	}
 	ids, err := r.conversations(ctx, p.clients[0], w.Conversations)

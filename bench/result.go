@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"runtime"
 	"runtime/debug"
 	"strings"
@@ -21,6 +22,12 @@ type Result struct {
 	Config   map[string]any `json:"config"`
 	Machine  Machine        `json:"machine"`
 	Versions Versions       `json:"versions"`
+	Cluster  Cluster        `json:"cluster,omitzero"`
+	Command  string         `json:"command,omitempty"` // the command line, without secrets
+
+	// These are sentences about the whole run, for the readers of its report.
+	Warnings []string `json:"warnings,omitempty"` // why the run may mislead
+	Notes    []string `json:"notes,omitempty"`    // what it did not measure, and what it left behind
 
 	Seconds   float64            `json:"seconds"` // measured window
 	Count     int64              `json:"count"`   // answers in it
@@ -48,6 +55,23 @@ type Machine struct {
 	RAM    int64  `json:"ram_bytes"`
 }
 
+// Cluster describes the cluster that was measured. It is empty in the results of other systems, and of releases up to 0.8.0.
+type Cluster struct {
+	Kind       ClusterKind `json:"kind"`
+	Nodes      int         `json:"nodes,omitempty"`       // 0 if the credentials could not read the cluster's status
+	Groups     int         `json:"groups,omitempty"`      // Raft groups that store conversations; 0 likewise
+	FileSystem string      `json:"file_system,omitempty"` // of a temporary cluster's data, such as ext4
+}
+
+// ClusterKind tells whether [Result.Machine] also ran the nodes.
+type ClusterKind string
+
+// The kinds of cluster.
+const (
+	Temporary ClusterKind = "temporary" // started by the load generator, on its own machine
+	Existing  ClusterKind = "existing"  // started by someone else, on unknown hardware
+)
+
 // Versions says what was measured.
 type Versions struct {
 	Load   string `json:"load"`
@@ -66,6 +90,7 @@ type Resources struct {
 	NodeRSSBytes     int64   `json:"node_rss_bytes"`                // of all nodes together, at the end
 	StoredBytesPerOp float64 `json:"stored_bytes_per_op,omitempty"` // of all nodes together, for each append since the load began
 	StolenShare      float64 `json:"stolen_share"`                  // of all processors, taken by the host of a virtual machine
+	OthersShare      float64 `json:"others_share,omitempty"`        // of all processors, taken by other programs; known only for a temporary cluster
 }
 
 // Sample is one step of a series.
@@ -97,6 +122,29 @@ func ThisMachine() Machine {
 		}
 	}
 	return m
+}
+
+// fileSystem returns the type of the file system that contains dir, or "" if it is unknown.
+func fileSystem(dir string) (kind string) {
+	dir, err := filepath.Abs(dir)
+	if err == nil {
+		dir, err = filepath.EvalSymlinks(dir)
+	}
+	if err != nil {
+		return ""
+	}
+	mounts, _ := os.ReadFile("/proc/self/mounts") // only Linux has it
+	longest := 0
+	for line := range strings.Lines(string(mounts)) {
+		fields := strings.Fields(line) // the device, the mount point and the type
+		if len(fields) < 3 {
+			continue
+		}
+		if point := strings.TrimSuffix(fields[1], "/") + "/"; strings.HasPrefix(dir+"/", point) && len(point) >= longest {
+			kind, longest = fields[2], len(point)
+		}
+	}
+	return kind
 }
 
 // field gives the value of the first "name : value" line.
@@ -137,6 +185,12 @@ type Sink interface {
 	Add(Result) error
 }
 
+// SinkFunc is a function that is a [Sink].
+type SinkFunc func(Result) error
+
+// Add calls the function.
+func (f SinkFunc) Add(r Result) error { return f(r) }
+
 // Lines writes results as JSON lines.
 type Lines struct{ w io.Writer }
 
@@ -167,12 +221,16 @@ func ReadResults(r io.Reader) ([]Result, error) {
 		if line = strings.TrimSpace(line); line == "" {
 			continue
 		}
+		if !strings.HasPrefix(line, "{") {
+			return nil, fmt.Errorf("line %d is not a result: %.50q. Readable output, such as that of --text, lacks the data for a report. "+
+				"Run the workload with --out results.jsonl, with or without --text, and use that file", n, line)
+		}
 		var one Result
 		if err := json.Unmarshal([]byte(line), &one); err != nil {
-			return nil, fmt.Errorf("results: line %d: %w", n, err)
+			return nil, fmt.Errorf("line %d is incomplete or damaged; delete it to use the other results: %w", n, err)
 		}
 		if one.Workload == "" {
-			return nil, fmt.Errorf("results: line %d: not a workload result", n)
+			return nil, fmt.Errorf("line %d: not a workload result; the output of chaos, plan and calibrate cannot be plotted", n)
 		}
 		all = append(all, one)
 	}

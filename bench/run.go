@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"runtime"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -20,10 +21,14 @@ type Run struct {
 	Target   *target.Target
 	Sink     Sink
 	Progress Progress
+	Notify   Progress // for what the operator must see, even if progress is not shown
 	Seed     uint64
 
-	once    sync.Once
+	once    sync.Once // guards version and cluster
 	version string
+	cluster Cluster
+
+	created []chat.ConvID // by [Run.conversations], including those whose creation failed
 
 	stored   int64 // bytes on the nodes' disks before the first append
 	appended int64 // messages since then
@@ -44,18 +49,49 @@ func (r *Run) say(format string, args ...any) {
 	}
 }
 
+func (r *Run) notify(format string, args ...any) {
+	if r.Notify != nil {
+		r.Notify(format, args...)
+	}
+}
+
 // loadUser is the user who makes the load.
 const loadUser = "bench"
 
-// systemVersion asks a node, once, which version it is.
-func (r *Run) systemVersion(ctx context.Context) string {
+// describe asks the cluster, once, for its version and size.
+func (r *Run) describe(ctx context.Context) (version string, _ Cluster) {
 	r.once.Do(func() {
-		s, err := r.Target.Status(ctx)
-		if err == nil && len(s.Nodes) > 0 {
-			r.version = s.Nodes[0].Version
+		r.cluster.Kind = Existing
+		if r.Target.Spawned() {
+			r.cluster = Cluster{Kind: Temporary, FileSystem: fileSystem(r.Target.Dir)}
 		}
+		s, err := r.Target.Status(ctx)
+		if err != nil || len(s.Nodes) == 0 {
+			return // a user's token cannot read the status
+		}
+		var versions []string // there are several during a rolling upgrade
+		for _, n := range s.Nodes {
+			if n.Version != "" && !slices.Contains(versions, n.Version) {
+				versions = append(versions, n.Version)
+			}
+		}
+		r.version = strings.Join(versions, " and ")
+		r.cluster.Nodes, r.cluster.Groups = len(s.Nodes), max(0, len(s.Groups)-1)
 	})
-	return r.version
+	return r.version, r.cluster
+}
+
+func (r *Run) systemVersion(ctx context.Context) string {
+	version, _ := r.describe(ctx)
+	return version
+}
+
+// SignIn checks that a cluster accepts the credentials of the load.
+func SignIn(ctx context.Context, t *target.Target) error {
+	r := Run{Target: t}
+	clients, err := r.dial(ctx, 1, nil)
+	closeAll(clients)
+	return err
 }
 
 // result starts a result of a workload.
@@ -64,10 +100,11 @@ func (r *Run) result(ctx context.Context, workload, label string, cfg map[string
 	if n := len(r.Target.Frontends); n > 0 {
 		cfg["frontends"] = n
 	}
+	version, cluster := r.describe(ctx)
 	return Result{
 		Workload: workload, System: "chatnode", Label: label, Time: time.Now().UTC(), Seed: r.Seed,
-		Config: cfg, Machine: ThisMachine(),
-		Versions: Versions{Load: LoadVersion(), System: r.systemVersion(ctx), Go: runtime.Version()},
+		Config: cfg, Machine: ThisMachine(), Cluster: cluster,
+		Versions: Versions{Load: LoadVersion(), System: version, Go: runtime.Version()},
 		Latency:  make(map[string]Latency), Values: make(map[string]float64),
 	}
 }
@@ -116,6 +153,9 @@ func (r *Run) use(res *Result, u launch.Usage) error {
 	}
 	if res.Seconds > 0 {
 		res.Resources.StolenShare = u.Stolen.Seconds() / res.Seconds / float64(runtime.NumCPU())
+	}
+	if others := u.AllCPU - u.CPU - u.OwnCPU; others > 0 && res.Seconds > 0 && r.Target.Spawned() {
+		res.Resources.OthersShare = min(1, others.Seconds()/res.Seconds/float64(runtime.NumCPU()))
 	}
 	if res.Count > 0 {
 		n := float64(res.Count)
@@ -179,7 +219,9 @@ func (r *Run) prepare(ctx context.Context, n int) ([]chat.ConvID, error) {
 
 // conversations creates n conversations of nobody but the load and gives their ids.
 func (r *Run) conversations(ctx context.Context, c *client.Client, n int) ([]chat.ConvID, error) {
-	return r.conversationsOf(ctx, c, fmt.Sprintf("b%08x", rand.Uint32()), make([][]chat.Change, n))
+	ids, err := r.conversationsOf(ctx, c, fmt.Sprintf("b%08x", rand.Uint32()), make([][]chat.Change, n))
+	r.created = append(r.created, ids...)
+	return ids, err
 }
 
 // conversationsOf creates a conversation for each list of members beside the load. Their

@@ -8,11 +8,14 @@ import (
 	"strings"
 )
 
-// Text writes results for people, a few lines each.
-type Text struct{ w io.Writer }
+// Text writes results for people, a few lines each. It explains each term below the first result that uses it.
+type Text struct {
+	w         io.Writer
+	explained map[string]bool
+}
 
 // NewText writes to w.
-func NewText(w io.Writer) *Text { return &Text{w: w} }
+func NewText(w io.Writer) *Text { return &Text{w: w, explained: make(map[string]bool)} }
 
 // Add writes one result.
 func (t *Text) Add(r Result) error {
@@ -22,11 +25,14 @@ func (t *Text) Add(r Result) error {
 		fmt.Fprintf(&b, ": %.0f/s over %.1f s", r.Rate, r.Seconds)
 	}
 	u := r.Resources
-	if u.NodeCPUSeconds > 0 {
+	if u.NodeCPUPerOpUS > 0 {
 		fmt.Fprintf(&b, "; per operation %.1f us CPU of nodes", u.NodeCPUPerOpUS)
 	}
-	if u.NodeCPUSeconds > 0 && r.Workload != "turns" { // its clusters share the load generator and the disk
-		fmt.Fprintf(&b, ", %.1f of load, %.0f B to disk", u.LoadCPUPerOpUS, u.DiskBytesPerOp)
+	if u.NodeCPUPerOpUS > 0 && r.Workload != "turns" { // its clusters share the load generator and the disk
+		fmt.Fprintf(&b, ", %.1f of load", u.LoadCPUPerOpUS)
+	}
+	if u.NodeCPUPerOpUS > 0 && u.DiskBytesPerOp > 0 { // 0 means that the device is unknown
+		fmt.Fprintf(&b, ", %.0f B to disk", u.DiskBytesPerOp)
 	}
 	if u.StolenShare >= 0.005 {
 		fmt.Fprintf(&b, "; the host took %.0f %% of the processors", 100*u.StolenShare)
@@ -45,6 +51,26 @@ func (t *Text) Add(r Result) error {
 	for _, code := range slices.Sorted(maps.Keys(r.Errors)) {
 		fmt.Fprintf(&b, "  ERRORS %s %d\n", code, r.Errors[code])
 	}
+	t.explain(&b, &r)
 	_, err := io.WriteString(t.w, b.String())
 	return err
+}
+
+// explain writes the meanings of the result's terms that earlier results did not have.
+func (t *Text) explain(b *strings.Builder, r *Result) {
+	write := func(name, meaning string) {
+		if meaning != "" && !t.explained[name] {
+			t.explained[name] = true
+			fmt.Fprintf(b, "  # %s: %s\n", name, meaning)
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(r.Latency)) {
+		if r.Latency[name].Count > 0 {
+			write("p50, p99", "50% or 99% of the samples took at most this long. The number of samples is in parentheses.")
+			write(name, Explain(r.Workload, name).Meaning)
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(r.Values)) {
+		write(name, Explain(r.Workload, name).Meaning)
+	}
 }

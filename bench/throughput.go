@@ -363,7 +363,7 @@ func (w Throughput) Contend(ctx context.Context, r *Run, n int) (*Contender, err
 		Counts: func() (int64, int64, error) { return l.done.Load(), l.errors.total.Load(), r.Target.Alive() },
 		Stop:   func() error { l.phase.Store(stopping); l.drain(ctx); return nil },
 		Finish: func(res *Result) {
-			res.Versions.System = r.systemVersion(ctx)
+			res.Versions.System, res.Cluster = r.describe(ctx)
 			elections(res)
 			if lags, err := r.Target.Metric(ctx, indexLagMetric); err == nil && len(lags) > 0 {
 				res.Values["index_lag_max_seconds"] = slices.Max(lags)

@@ -17,13 +17,13 @@ import (
 func TestWriteAbsurdNumbers(t *testing.T) {
 	for _, v := range []float64{1e300, 1.7e308} {
 		closed := []bench.Result{{Workload: "w", System: "a", Label: "x", Config: map[string]any{"outstanding": v}, Rate: v}}
-		if err := report.Write(&bytes.Buffer{}, "t", closed, t.TempDir()); err == nil || !strings.Contains(err.Error(), "Throughput") {
+		if err := (report.Report{Results: closed, PlotDir: t.TempDir()}).Write(&bytes.Buffer{}); err == nil || !strings.Contains(err.Error(), "Throughput") {
 			t.Errorf("a rate of %g: %v, want an error that names the plot", v, err)
 		}
 		series := []bench.Result{{
 			Workload: "w", System: "a", Label: "x", Series: []bench.Sample{{At: v, Rate: v}, {At: v, Rate: v}}, Marks: []bench.Mark{{At: v}},
 		}}
-		if err := report.Write(&bytes.Buffer{}, "t", series, ""); err == nil || !strings.Contains(err.Error(), "Timeline: x") {
+		if err := (report.Report{Results: series}).Write(&bytes.Buffer{}); err == nil || !strings.Contains(err.Error(), "Timeline: x") {
 			t.Errorf("a series at %g s: %v, want an error that names the plot", v, err)
 		}
 	}
@@ -41,10 +41,10 @@ func TestPlotsStayInTheirDirectory(t *testing.T) {
 	dir := filepath.Join(top, "a", "b")
 	results := []bench.Result{
 		{Workload: "w", System: "s", Label: "/../../escaped", Series: series, Marks: marks},
-		{Workload: "w", System: "s", Label: "200/s", Series: series, Marks: marks},
+		{Workload: "w", System: "s", Label: strings.Repeat("200/s ", 60), Series: series, Marks: marks},
 		{Workload: "/../../escaped", System: "s", Label: "x", Latency: latency},
 	}
-	if err := report.Write(&bytes.Buffer{}, "t", results, dir); err != nil {
+	if err := (report.Report{Results: results, PlotDir: dir}).Write(&bytes.Buffer{}); err != nil {
 		t.Fatal(err)
 	}
 	plots := 0

@@ -2,22 +2,12 @@ package report
 
 import (
 	"bytes"
-	"cmp"
 	_ "embed"
+	"encoding/base64"
 	"errors"
 	"fmt"
 	"html/template"
 	"io"
-	"os"
-	"path/filepath"
-	"slices"
-	"strings"
-	"unicode"
-
-	"gonum.org/v1/plot/vg"
-	"gonum.org/v1/plot/vg/draw"
-	"gonum.org/v1/plot/vg/vgimg"
-	"gonum.org/v1/plot/vg/vgsvg"
 
 	"github.com/chatnode/chatnode/bench"
 )
@@ -25,126 +15,130 @@ import (
 //go:embed page.html.tmpl
 var pageText string
 
+// Report is the content of one page.
+type Report struct {
+	Title    string
+	Results  []bench.Result
+	Baseline []bench.Result // an earlier run to compare with; optional
+	PlotDir  string         // if set, the plots are also written there as files
+}
+
+// page is what the template shows.
+type page struct {
+	Title      string
+	Warnings   []string
+	Findings   []finding
+	Comparison *comparison // nil without a baseline
+	Setup      table
+	Notes      []string
+	Tables     []table
+	Figures    []drawn
+	Terms      []bench.Term
+	Download   template.HTMLAttr
+}
+
 // drawn is a figure as it stands in the page.
 type drawn struct {
 	Title, Note string
 	SVG         template.HTML
 }
 
-// page is what the template shows.
-type page struct {
-	Title    string
-	Machines []string
-	Versions []string
-	Figures  []drawn
-	Results  []bench.Result
-}
-
-// Write draws results into one HTML page. With a directory the plots are also
-// written there, as PNG and SVG files.
-func Write(w io.Writer, title string, results []bench.Result, dir string) (err error) {
-	defer func() {
-		if err != nil {
-			err = fmt.Errorf("report: %w", err)
-		}
-	}()
-	if len(results) == 0 {
-		return errors.New("no results")
-	}
-	tmpl, err := template.New("page").Funcs(template.FuncMap{"f": short}).Parse(pageText)
+// Write writes the page.
+func (r Report) Write(w io.Writer) error {
+	now, baseline, err := r.runs()
 	if err != nil {
 		return err
 	}
-	figs, err := figures(results)
+	tmpl, err := template.New("page").Parse(pageText)
 	if err != nil {
 		return err
 	}
-	p := page{Title: title, Results: results}
-	for _, r := range results {
-		p.Machines = once(p.Machines, fmt.Sprintf("%s, %d cores, %.0f GiB, %s %s",
-			r.Machine.CPU, r.Machine.Cores, float64(r.Machine.RAM)/(1<<30), r.Machine.OS, r.Machine.Kernel))
-		p.Versions = once(p.Versions, fmt.Sprintf("%s %s, load %s, %s", r.System, r.Versions.System, r.Versions.Load, r.Versions.Go))
+	p := page{
+		Title: r.Title, Warnings: warnings(now, baseline), Findings: findings(now), Comparison: compare(now, baseline),
+		Setup: setup(now, baseline), Notes: now.notes(), Tables: tables(now, baseline), Terms: terms(now, baseline),
+	}
+	if p.Download, err = downloadLink(r.Results); err != nil {
+		return err
+	}
+	figs, err := figures(now, baseline)
+	if err != nil {
+		return err
 	}
 	for _, f := range figs {
-		svg, err := f.draw(vgsvg.NewWith(vgsvg.UseWH(width, f.height)))
+		svg, err := f.inline()
+		if err == nil && r.PlotDir != "" {
+			err = f.save(r.PlotDir)
+		}
 		if err != nil {
 			return err
 		}
-		p.Figures = append(p.Figures, drawn{f.title, f.note, inline(svg)})
-		if dir != "" {
-			if err := f.save(dir, svg); err != nil {
-				return err
-			}
-		}
+		p.Figures = append(p.Figures, drawn{f.title, f.note, svg})
 	}
 	return tmpl.Execute(w, p)
 }
 
-func once(all []string, s string) []string {
-	if slices.Contains(all, s) {
-		return all
-	}
-	return append(all, s)
-}
-
-// short writes a number with three digits that matter.
-func short(v float64) string {
-	switch {
-	case v == 0:
-		return "0"
-	case v >= 1000:
-		return fmt.Sprintf("%.0f", v)
-	case v >= 100:
-		return fmt.Sprintf("%.1f", v)
-	default:
-		return fmt.Sprintf("%.3g", v)
-	}
-}
-
-// draw draws the plot. The plotter panics at numbers that no axis can show, as a file
-// may have that was not written by a measurement.
-func (f *figure) draw(c vg.CanvasWriterTo) (file []byte, err error) {
-	defer func() {
-		if p := recover(); p != nil {
-			err = fmt.Errorf("cannot plot %s: %v", f.title, p)
-		}
-	}()
-	f.plot.Draw(draw.New(c))
-	var b bytes.Buffer
-	_, err = c.WriteTo(&b)
-	return b.Bytes(), err
-}
-
-// fileName gives a name of a file in a directory: labels may hold anything, such as
-// the slash of 200/s.
-func fileName(name string) string {
-	return strings.Map(func(r rune) rune {
-		if r == '.' || r == '-' || r == '_' || unicode.IsLetter(r) || unicode.IsDigit(r) {
-			return r
-		}
-		return '-'
-	}, name)
-}
-
-// save writes the plot as NAME.svg and NAME.png.
-func (f *figure) save(dir string, svg []byte) error {
-	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return err
-	}
-	path := filepath.Join(dir, fileName(f.name))
-	png, err := f.draw(vgimg.PngCanvas{Canvas: vgimg.NewWith(vgimg.UseWH(width, f.height), vgimg.UseDPI(100))})
+// Summary returns the warnings and results with which the page begins, as lines of text.
+func (r Report) Summary() ([]string, error) {
+	now, baseline, err := r.runs()
 	if err != nil {
-		return err
+		return nil, err
 	}
-	return cmp.Or(os.WriteFile(path+".svg", svg, 0o644), os.WriteFile(path+".png", png, 0o644))
+	var lines []string
+	for _, warning := range warnings(now, baseline) {
+		lines = append(lines, "Warning: "+warning)
+	}
+	for _, f := range findings(now) {
+		lines = append(lines, f.Subject+": "+f.Text)
+	}
+	if c := compare(now, baseline); c != nil {
+		lines = append(lines, c.Verdict)
+	}
+	return lines, nil
 }
 
-// inline gives the svg element alone, sized by the page, in its fonts.
-func inline(svg []byte) template.HTML {
-	s := string(svg)
-	if i := strings.Index(s, "<svg"); i >= 0 {
-		s = s[i:]
+// runs groups the results. Without a baseline, the second run is empty.
+func (r Report) runs() (now, baseline *run, err error) {
+	if len(r.Results) == 0 {
+		return nil, nil, errors.New("there are no results to report")
 	}
-	s = strings.ReplaceAll(s, "Liberation Serif", "sans-serif")
-	return template.HTML(s) //nolint:gosec // made by the plotter above, which escapes the texts it writes
+	if now, err = newRun(r.Results, false); err != nil {
+		return nil, nil, err
+	}
+	if baseline, err = newRun(r.Baseline, true); err != nil {
+		return nil, nil, fmt.Errorf("baseline: %w", err)
+	}
+	return now, baseline, nil
+}
+
+// downloadPrefix begins the attribute of the link that contains the results. Pages of this release must stay readable, so it cannot change.
+const downloadPrefix = `href="data:application/jsonl;base64,`
+
+func downloadLink(results []bench.Result) (template.HTMLAttr, error) {
+	var file bytes.Buffer
+	lines := bench.NewLines(&file)
+	for _, r := range results {
+		if err := lines.Add(r); err != nil {
+			return "", err
+		}
+	}
+	return template.HTMLAttr(downloadPrefix + base64.StdEncoding.EncodeToString(file.Bytes()) + `"`), nil
+}
+
+// IsPage reports whether the content of a file is HTML, and not lines of results.
+func IsPage(content []byte) bool { return bytes.HasPrefix(bytes.TrimSpace(content), []byte("<")) }
+
+// Read returns the results in a result file, or in a page without its baseline.
+func Read(content []byte) ([]bench.Result, error) {
+	if IsPage(content) {
+		_, rest, _ := bytes.Cut(content, []byte(downloadPrefix))
+		encoded, _, found := bytes.Cut(rest, []byte(`"`))
+		if !found {
+			return nil, errors.New("the page contains no results: it is incomplete, is not a report, or is from chatbench 0.8.0 or earlier")
+		}
+		var err error
+		if content, err = base64.StdEncoding.AppendDecode(nil, encoded); err != nil {
+			return nil, fmt.Errorf("the results in the page are damaged: %w", err)
+		}
+	}
+	return bench.ReadResults(bytes.NewReader(content))
 }

@@ -7,11 +7,12 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"gonum.org/v1/plot"
 
 	"github.com/chatnode/chatnode/bench"
 )
 
-func measured(system, workload, label string, rate float64, config map[string]any, took time.Duration) bench.Result {
+func result(system, workload, label string, rate float64, config map[string]any, took time.Duration) bench.Result {
 	h := bench.NewHistogram()
 	for range 100 {
 		h.Record(took)
@@ -19,11 +20,20 @@ func measured(system, workload, label string, rate float64, config map[string]an
 	return bench.Result{System: system, Workload: workload, Label: label, Rate: rate, Config: config, Latency: map[string]bench.Latency{"ack": h.Latency()}}
 }
 
+func runOf(t *testing.T, baseline bool, results ...bench.Result) *run {
+	t.Helper()
+	r, err := newRun(results, baseline)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return r
+}
+
 // TestLinesAreOfOneLoad: a curve over messages of 100 bytes and of 400 KB says
 // nothing of either.
 func TestLinesAreOfOneLoad(t *testing.T) {
 	at := func(config map[string]any, took time.Duration) bench.Result {
-		return measured("chatnode", "throughput", "64 outstanding", 9, config, took)
+		return result("chatnode", "throughput", "64 outstanding", 9, config, took)
 	}
 	results := []bench.Result{
 		at(map[string]any{"payload_bytes": 100.0, "anywhere": false, "nodes": 3.0}, time.Millisecond),
@@ -31,23 +41,36 @@ func TestLinesAreOfOneLoad(t *testing.T) {
 		at(map[string]any{"payload_bytes": 100.0, "anywhere": true, "nodes": 3.0}, 10*time.Millisecond),
 		at(map[string]any{"payload_bytes": 100.0, "anywhere": false, "nodes": 3.0}, time.Millisecond),
 	}
-	var all []*bench.Result
-	for i := range results {
-		all = append(all, &results[i])
-	}
-	merged, order, err := mergedCurves(all, "ack")
-	if err != nil {
-		t.Fatal(err)
+	results = append(results, results[0], results[0])
+	results[4].Versions.System = "v2"
+	results[5].Config = map[string]any{"payload_bytes": 100.0, "nodes": 3.0, "connections": 64.0}
+	points := runOf(t, false, results...).points
+	var names []string
+	for _, p := range points {
+		names = append(names, p.name)
 	}
 	want := []string{
-		"chatnode 64 outstanding, payload bytes 100", "chatnode 64 outstanding, payload bytes 400000",
-		"chatnode 64 outstanding, anywhere, payload bytes 100",
+		"64 outstanding, payload bytes 100", "64 outstanding, payload bytes 400000", "64 outstanding, anywhere, payload bytes 100",
+		"64 outstanding, payload bytes 100, v2", "64 outstanding, connections 64, payload bytes 100",
 	}
-	if d := cmp.Diff(want, order); d != "" {
+	if d := cmp.Diff(want, names); d != "" {
 		t.Fatalf("lines (-want +got):\n%s", d)
 	}
-	if h := merged[want[0]]; h.Count() != 200 || h.At(100) > 2*time.Millisecond {
-		t.Errorf("the first line has %d answers up to %v", h.Count(), h.At(100))
+	if l := points[0].merged["ack"]; l.Count != 200 || l.Max > 2 {
+		t.Errorf("the first line has %d answers up to %v ms", l.Count, l.Max)
+	}
+}
+
+// Pipelined requests and separate connections are two lines, but the first points of a line do not become a third.
+func TestThroughputLines(t *testing.T) {
+	at := func(outstanding, connections int) bench.Result {
+		return result("chatnode", "throughput", "x", 9, map[string]any{"outstanding": outstanding, "connections": connections, "nodes": 3}, time.Millisecond)
+	}
+	for want, results := range map[int][]bench.Result{1: {at(1, 1), at(64, 64)}, 2: {at(1, 1), at(64, 6), at(64, 64)}} {
+		figs, err := throughput(runOf(t, false, results...), runOf(t, true))
+		if err != nil || len(figs[0].legend) != want {
+			t.Errorf("%v, %v; want %d lines", figs, err, want)
+		}
 	}
 }
 
@@ -56,15 +79,15 @@ func TestLinesAreOfOneLoad(t *testing.T) {
 func TestBarsAreOfOneComparison(t *testing.T) {
 	one := map[string]any{"compared": "1 conversation", "turn": 1.0}
 	many := map[string]any{"compared": "1000 conversations", "turn": 1.0}
-	got := bySystem([]bench.Result{
-		measured("chatnode", "append", "append at 64", 9, one, time.Millisecond),
-		measured("etcd", "append", "append at 64", 3, one, time.Millisecond),
-		measured("chatnode", "append", "append at 64", 5, many, time.Millisecond),
-		measured("etcd", "append", "append at 64", 4, many, time.Millisecond),
-		measured("chatnode", "pages", "pages at 16", 7, one, time.Millisecond),
-		measured("etcd", "pages", "pages at 16", 6, one, time.Millisecond),
-		measured("chatnode", "throughput", "64 outstanding", 8, nil, time.Millisecond),
-	})
+	got := bySystem(runOf(t, false,
+		result("chatnode", "append", "append at 64", 9, one, time.Millisecond),
+		result("etcd", "append", "append at 64", 3, one, time.Millisecond),
+		result("chatnode", "append", "append at 64", 5, many, time.Millisecond),
+		result("etcd", "append", "append at 64", 4, many, time.Millisecond),
+		result("chatnode", "pages", "pages at 16", 7, one, time.Millisecond),
+		result("etcd", "pages", "pages at 16", 6, one, time.Millisecond),
+		result("chatnode", "throughput", "64 outstanding", 8, nil, time.Millisecond),
+	).results)
 	want := map[string]map[string][]float64{
 		"append at 64, 1 conversation":     {"chatnode": {9}, "etcd": {3}},
 		"append at 64, 1000 conversations": {"chatnode": {5}, "etcd": {4}},
@@ -78,8 +101,8 @@ func TestBarsAreOfOneComparison(t *testing.T) {
 // TestLinesLookDifferent: two lines of one colour cannot be told apart.
 func TestLinesLookDifferent(t *testing.T) {
 	seen := map[string]int{}
-	for i := range linesMax {
-		s := style(i)
+	for i := range 2 * linesMax {
+		s := lineStyle(i/2, i%2 == 1)
 		look := fmt.Sprint(s.Color, s.Dashes)
 		if other, ok := seen[look]; ok {
 			t.Errorf("lines %d and %d look alike", other, i)
@@ -92,9 +115,9 @@ func TestLinesLookDifferent(t *testing.T) {
 func TestLeftOutIsSaid(t *testing.T) {
 	var results []bench.Result
 	for i := range linesMax + 5 {
-		results = append(results, measured("chatnode", "throughput", "x", 9, map[string]any{"outstanding": 1.0, "payload_bytes": float64(1 + i)}, time.Millisecond))
+		results = append(results, result("chatnode", "throughput", "x", 9, map[string]any{"outstanding": 1.0, "payload_bytes": float64(1 + i)}, time.Millisecond))
 	}
-	figs, err := figures(results)
+	figs, err := figures(runOf(t, false, results...), runOf(t, true))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -102,5 +125,59 @@ func TestLeftOutIsSaid(t *testing.T) {
 		if !strings.Contains(f.note, "The first 12 of ") {
 			t.Errorf("%s: %q", f.title, f.note)
 		}
+	}
+}
+
+// Every kind of plot has numbers on its axes, whether its data is constant, within one power of ten, or spread over many.
+func TestAxesHaveNumbers(t *testing.T) {
+	for _, ms := range [][2]float64{{0.001, 0.001}, {1100, 1100}, {1100, 1150}, {120, 900}, {0.3, 4}, {0.05, 60_000}} {
+		var results []bench.Result
+		for i, system := range []string{"chatnode", "etcd"} {
+			r := result(system, "throughput", "x", ms[i], map[string]any{"outstanding": 1 + 2*i}, 0)
+			r.Latency["ack"] = latency(ms[:]...)
+			results = append(results, r)
+		}
+		fault := failover("pause", ms[:]...)
+		fault.Series, fault.Marks = []bench.Sample{{At: 0.1}, {At: ms[1], Rate: ms[0]}}, []bench.Mark{{At: 0.1, Text: "pause n1"}}
+		figs, err := figures(runOf(t, false, append(results, fault)...), runOf(t, true))
+		if err != nil || len(figs) != 7 {
+			t.Fatalf("%v ms: %d figures, %v; want bars, throughput, tradeoff, pauses, a timeline and two of percentiles", ms, len(figs), err)
+		}
+		for _, f := range figs {
+			for _, axis := range []*plot.Axis{&f.plot.X, &f.plot.Y} {
+				var labels []string
+				for _, tick := range axis.Tick.Marker.Ticks(axis.Min, axis.Max) {
+					if tick.Label != "" && tick.Value >= axis.Min && tick.Value <= axis.Max {
+						labels = appendNew(labels, tick.Label)
+					}
+				}
+				if hasRows := axis.Label.Text == ""; !hasRows && (len(labels) < 2 || len(labels) > 13) {
+					t.Errorf("%v ms, %s: the axis %q has the labels %q", ms, f.title, axis.Label.Text, labels)
+				}
+			}
+		}
+	}
+}
+
+// A text of any length fits its place, and keeps the end by which it differs from others.
+func TestWrap(t *testing.T) {
+	style := textStyle(10)
+	for _, text := range []string{"short", strings.Repeat("many words ", 4) + "end", strings.Repeat("many words ", 90) + "end", strings.Repeat("é", 500) + "end"} {
+		got := wrap(text, style, 100)
+		if style.Width(got) > 100 || strings.Count(got, "\n") > 2 || got[len(got)-3:] != text[len(text)-3:] {
+			t.Errorf("%.30q becomes %q", text, got)
+		}
+	}
+}
+
+// A viewer may lack the font, so every text must carry its width.
+func TestTextsHaveWidths(t *testing.T) {
+	figs, err := figures(runOf(t, false, failover("kill", 10, 20)), runOf(t, true))
+	if err != nil {
+		t.Fatal(err)
+	}
+	svg, err := figs[0].svg("A <title> & more")
+	if texts := strings.Count(string(svg), "<text "); err != nil || texts == 0 || texts != strings.Count(string(svg), "textLength=") {
+		t.Errorf("%v:\n%s", err, svg)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
 	"go.uber.org/goleak"
 
 	"github.com/chatnode/chatnode/bench"
@@ -58,11 +59,11 @@ func sample(t *testing.T) []bench.Result {
 func TestWrite(t *testing.T) {
 	dir := t.TempDir()
 	var page bytes.Buffer
-	if err := report.Write(&page, "A <title>", sample(t), dir); err != nil {
+	if err := (report.Report{Title: "A <title>", Results: sample(t), PlotDir: dir}).Write(&page); err != nil {
 		t.Fatal(err)
 	}
 	html := page.String()
-	for _, want := range []string{"A &lt;title&gt;", "<svg", "Throughput", "Percentiles: throughput, ack", "Timeline: kill", "Comparison", "&lt;b&gt;CPU"} {
+	for _, want := range []string{"A &lt;title&gt;", "<svg", "Throughput", "Throughput: acknowledgement", "Timeline: kill", "Comparison", "&lt;b&gt;CPU"} {
 		if !strings.Contains(html, want) {
 			t.Errorf("the page has no %q", want)
 		}
@@ -86,15 +87,31 @@ func TestWrite(t *testing.T) {
 	}
 }
 
+// A page can replace its result file. It yields its own run, and not the baseline.
+func TestReadPage(t *testing.T) {
+	results := sample(t)
+	var page bytes.Buffer
+	if err := (report.Report{Title: `href="data:application/jsonl;base64,"`, Results: results, Baseline: results[:1]}).Write(&page); err != nil {
+		t.Fatal(err)
+	}
+	got, err := report.Read(page.Bytes())
+	if d := cmp.Diff(results, got); err != nil || d != "" {
+		t.Errorf("Read returned %v, and these differences (-want +got):\n%s", err, d)
+	}
+	if _, err := report.Read(page.Bytes()[:page.Len()/2]); err == nil || !strings.Contains(err.Error(), "contains no results") {
+		t.Errorf("half a page gives %v", err)
+	}
+}
+
 func TestWriteRefuses(t *testing.T) {
-	if err := report.Write(&bytes.Buffer{}, "t", nil, ""); err == nil {
+	if err := (report.Report{}).Write(&bytes.Buffer{}); err == nil {
 		t.Error("no results make a report")
 	}
 	broken := sample(t)[:1]
 	l := broken[0].Latency["ack"]
 	l.HDR = "HISTFAAA"
 	broken[0].Latency["ack"] = l
-	if err := report.Write(&bytes.Buffer{}, "t", broken, ""); err == nil {
+	if err := (report.Report{Results: broken}).Write(&bytes.Buffer{}); err == nil {
 		t.Error("a broken histogram makes a report")
 	}
 }
@@ -108,7 +125,7 @@ func TestWriteOddResults(t *testing.T) {
 		{Workload: "throughput", System: "chatnode", Label: "one", Config: map[string]any{"outstanding": 1.0}, Rate: 1,
 			Latency: map[string]bench.Latency{"ack": h.Latency()}},
 	}
-	if err := report.Write(&bytes.Buffer{}, "t", odd, t.TempDir()); err != nil {
+	if err := (report.Report{Results: odd, PlotDir: t.TempDir()}).Write(&bytes.Buffer{}); err != nil {
 		t.Error(err)
 	}
 }

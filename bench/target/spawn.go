@@ -61,7 +61,7 @@ func Spawn(ctx context.Context, cfg Config) (*Target, error) {
 		return nil, errors.Join(fmt.Errorf("spawn: %w", err), t.Close())
 	}
 	if err := t.boot(ctx); err != nil {
-		err = fmt.Errorf("spawn: %w\n%s", err, t.tails())
+		err = fmt.Errorf("spawn: %w%s", err, t.tails())
 		return nil, errors.Join(err, t.Close())
 	}
 	return t, nil
@@ -71,10 +71,14 @@ func Spawn(ctx context.Context, cfg Config) (*Target, error) {
 // the one beside this program or in the path.
 func FindBinary(path string) (string, error) {
 	if path != "" {
-		if _, err := os.Stat(path); err != nil {
-			return "", fmt.Errorf("spawn: %w", err)
+		path, err := filepath.Abs(path)
+		if err == nil {
+			_, err = exec.LookPath(path)
 		}
-		return filepath.Abs(path)
+		if err != nil {
+			return "", fmt.Errorf("spawn: cannot run the chatnode binary: %w", err)
+		}
+		return path, nil
 	}
 	if self, err := os.Executable(); err == nil {
 		beside := filepath.Join(filepath.Dir(self), "chatnode")
@@ -84,7 +88,7 @@ func FindBinary(path string) (string, error) {
 	}
 	found, err := exec.LookPath("chatnode")
 	if err != nil {
-		return "", errors.New("spawn: no chatnode binary found next to chatbench or in PATH; specify it with --binary")
+		return "", errors.New("spawn: no chatnode binary found next to chatbench or in PATH; build it with make build, or specify it with --binary")
 	}
 	return found, nil
 }
@@ -230,7 +234,9 @@ func spread(s launch.Status, nodes int) int {
 func (t *Target) tails() string {
 	var b strings.Builder
 	for _, n := range t.all() {
-		fmt.Fprintf(&b, "last lines of %s:\n%s\n", n.ID, n.process.Tail(20))
+		if len(n.process.Output()) > 0 { // the later nodes may never have started
+			fmt.Fprintf(&b, "\nlast lines of %s:\n%s", n.ID, n.process.Tail(20))
+		}
 	}
 	return b.String()
 }

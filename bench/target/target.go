@@ -143,6 +143,9 @@ func (t *Target) PIDs() []int {
 // Spawned reports whether the nodes may be killed and started.
 func (t *Target) Spawned() bool { return t.Dir != "" }
 
+// Kept reports whether a spawned cluster's directory remains after [Target.Close].
+func (t *Target) Kept() bool { return t.keep }
+
 // Usage is what the processes of the nodes and the load have used.
 func (t *Target) Usage() launch.Usage { return launch.Used(t.PIDs(), t.Dir) }
 
@@ -214,7 +217,8 @@ func (t *Target) WaitHealthy(ctx context.Context) error {
 			if err != nil {
 				return err
 			}
-			if s.Health != "healthy" || len(s.Nodes) < len(t.Nodes) {
+			joining := t.Spawned() && len(s.Nodes) < len(t.Nodes) // the addresses of a running cluster may be front-ends
+			if s.Health != "healthy" || joining {
 				return fmt.Errorf("%s reports %s with %d nodes: %s", n.ID, s.Health, len(s.Nodes), strings.Join(s.Reasons, "; "))
 			}
 		}

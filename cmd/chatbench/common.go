@@ -4,9 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"math"
 	"math/rand/v2"
 	"os"
+	"path/filepath"
 	"regexp"
 	"runtime/pprof"
 	"slices"
@@ -21,6 +23,7 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/bench"
 	"github.com/chatnode/chatnode/bench/target"
+	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/textfile"
 	"github.com/chatnode/chatnode/internal/units"
 )
@@ -47,10 +50,19 @@ func (c *common) frontendsFlag(fs *pflag.FlagSet) {
 }
 
 func commonFlags(cmd *cobra.Command) *common {
+	c := clusterFlags(cmd)
+	fs := cmd.Flags()
+	fs.StringVar(&c.out, "out", "", "append the results to this file (default: standard output)")
+	fs.BoolVar(&c.text, "text", false, "print readable text instead of JSON lines; an --out file named *.jsonl or *.json still gets the JSON lines")
+	return c
+}
+
+// clusterFlags defines the common flags, except for those of the output.
+func clusterFlags(cmd *cobra.Command) *common {
 	c := &common{}
 	fs := cmd.Flags()
 	fs.StringSliceVar(&c.addresses, "target", nil, "comma-separated client addresses (HOST:PORT) of a running cluster")
-	fs.StringVar(&c.secretFile, "secret-file", "", "with --target: file that contains the auth secret (or set CHATNODE_AUTH_SECRET)")
+	fs.StringVar(&c.secretFile, "secret-file", "", "with --target: file that contains the auth secret (or set CHATNODE_AUTH_SECRET or CHATNODE_AUTH_SECRET_FILE)")
 	fs.StringVar(&c.token, "token", "", "with --target: bearer token to use instead of the auth secret")
 	fs.IntSliceVar(&c.pids, "pid", nil, "with --target: process IDs of all nodes, in the order of --target, for measuring CPU time")
 	fs.IntVar(&c.spawn.Nodes, "spawn", 0, "start a temporary cluster with this many nodes")
@@ -62,8 +74,6 @@ func commonFlags(cmd *cobra.Command) *common {
 	fs.IntVar(&c.spawn.Replicas, "replicas", 0, "with --spawn: number of replicas per Raft group (default: the server's default)")
 	fs.StringArrayVar(&c.spawn.Args, "node-arg", nil, "with --spawn: extra flag for every node, such as --node-arg=--storage-log=pebble (repeatable)")
 	fs.BoolVar(&c.spawn.Debug, "debug-ports", false, "with --spawn: enable pprof on each node and print its URL")
-	fs.StringVar(&c.out, "out", "", "append the results to this file (default: standard output)")
-	fs.BoolVar(&c.text, "text", false, "print readable text instead of JSON lines")
 	fs.Uint64Var(&c.seed, "seed", 0, "random seed for everything except generated names (default: random, and recorded in the result)")
 	fs.BoolVar(&c.quiet, "quiet", false, "do not print progress messages")
 	fs.StringVar(&c.profile, "cpuprofile", "", "write a CPU profile of the load generator to this file")
@@ -85,10 +95,15 @@ func (c *common) target(ctx context.Context, a *app) (*target.Target, error) {
 		return target.Spawn(starting, cfg)
 	case len(c.addresses) > 0:
 		secret := []byte(a.env("CHATNODE_AUTH_SECRET"))
-		if c.secretFile != "" {
+		file, source := c.secretFile, "--secret-file"
+		if file == "" && len(secret) == 0 && c.token == "" {
+			source = "CHATNODE_AUTH_SECRET_FILE"
+			file = a.env(source)
+		}
+		if file != "" {
 			var err error
-			if secret, err = textfile.ReadFile(c.secretFile); err != nil {
-				return nil, fmt.Errorf("--secret-file: %w", err)
+			if secret, err = textfile.ReadFile(file); err != nil {
+				return nil, fmt.Errorf("%s: %w", source, err)
 			}
 		}
 		if len(secret) > 0 && c.token == "" {
@@ -100,11 +115,27 @@ func (c *common) target(ctx context.Context, a *app) (*target.Target, error) {
 		if err != nil {
 			return nil, err
 		}
-		ctx, cancel := context.WithTimeout(ctx, c.startup)
-		defer cancel()
-		return t, t.WaitAnswers(ctx)
+		return t, c.connect(ctx, t)
 	default:
 		return nil, errors.New("no cluster specified: use --spawn N or --target HOST:PORT,…")
+	}
+}
+
+// connect checks that a running cluster responds, and that it accepts the credentials.
+func (c *common) connect(ctx context.Context, t *target.Target) error {
+	ctx, cancel := context.WithTimeout(ctx, c.startup)
+	defer cancel()
+	if err := t.WaitAnswers(ctx); err != nil {
+		return fmt.Errorf("%w\ncheck that --target lists the client addresses of running nodes, with https:// if they use TLS", err)
+	}
+	err := bench.SignIn(ctx, t)
+	switch {
+	case chat.CodeOf(err) != chat.Unauthenticated:
+		return err
+	case c.token != "":
+		return fmt.Errorf("the cluster rejected --token; check that it is for this cluster and has not expired: %w", err)
+	default:
+		return fmt.Errorf("the cluster rejected the auth secret; check that it is this cluster's, or use --token if the nodes set auth.audience: %w", err)
 	}
 }
 
@@ -118,11 +149,8 @@ func (a *app) env(name string) string {
 	return ""
 }
 
-// with runs workloads, one after the other, on the cluster that the flags name.
+// with runs workloads, and writes their results where the flags say.
 func (c *common) with(ctx context.Context, a *app, all ...bench.Workload) (err error) {
-	if c.seed == 0 {
-		c.seed = rand.Uint64() >> 11 // so that any JSON reader keeps all its digits
-	}
 	out := a.stdout
 	if c.out != "" {
 		f, err := appendTo(c.out)
@@ -132,9 +160,36 @@ func (c *common) with(ctx context.Context, a *app, all ...bench.Workload) (err e
 		defer func() { err = errors.Join(err, f.Close()) }()
 		out = f
 	}
-	progress := c.progress(a)
-	if c.spawn.Nodes > 0 && progress != nil {
-		progress("starting %d nodes", c.spawn.Nodes)
+	return c.run(ctx, a, c.sink(a, out), c.progress(a), all...)
+}
+
+// sink chooses the format of the results. A file whose name promises JSON gets it even with --text, so that chatbench report can read it.
+func (c *common) sink(a *app, out io.Writer) bench.Sink {
+	lines := bench.NewLines(out)
+	switch {
+	case !c.text:
+		return lines
+	case !slices.Contains([]string{".jsonl", ".json"}, filepath.Ext(c.out)):
+		return bench.NewText(out)
+	}
+	text := bench.NewText(a.stdout)
+	return bench.SinkFunc(func(r bench.Result) error {
+		if err := lines.Add(r); err != nil {
+			return err
+		}
+		return text.Add(r)
+	})
+}
+
+// run runs workloads, one after the other, on the cluster that the flags name.
+func (c *common) run(ctx context.Context, a *app, sink bench.Sink, progress bench.Progress, all ...bench.Workload) (err error) {
+	if c.seed == 0 {
+		c.seed = rand.Uint64() >> 11 // so that any JSON reader keeps all its digits
+	}
+	if progress != nil && c.spawn.Nodes > 0 {
+		progress("Starting a temporary cluster.")
+	} else if progress != nil && len(c.addresses) > 0 {
+		progress("Connecting to the cluster.")
 	}
 	t, err := c.target(ctx, a)
 	if err != nil {
@@ -151,11 +206,7 @@ func (c *common) with(ctx context.Context, a *app, all ...bench.Workload) (err e
 		return err
 	}
 	defer func() { err = errors.Join(err, stop()) }()
-	var sink bench.Sink = bench.NewLines(out)
-	if c.text {
-		sink = bench.NewText(out)
-	}
-	run := &bench.Run{Target: t, Sink: sink, Progress: progress, Seed: c.seed}
+	run := &bench.Run{Target: t, Sink: a.withCommand(sink), Progress: progress, Notify: a.notify, Seed: c.seed}
 	for _, w := range all {
 		if err := w.Run(ctx, run); err != nil {
 			return err
@@ -188,7 +239,7 @@ func (c *common) progress(a *app) bench.Progress {
 	if c.quiet || !ok || !term.IsTerminal(int(f.Fd())) {
 		return nil
 	}
-	return func(format string, args ...any) { fmt.Fprintf(a.stderr, format+"\n", args...) }
+	return a.notify
 }
 
 // size is a flag for a number of bytes.

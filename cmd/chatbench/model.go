@@ -252,7 +252,7 @@ func (a *app) compare(cmd *cobra.Command, c compare.Config, out string, say benc
 		defer func() { err = errors.Join(err, f.Close()) }()
 		sink = bench.NewLines(f)
 	}
-	table, err := c.Run(cmd.Context(), sink, say)
+	table, err := c.Run(cmd.Context(), a.withCommand(sink), say)
 	if table == nil {
 		return err
 	}

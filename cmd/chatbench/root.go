@@ -23,7 +23,11 @@ const (
 type app struct {
 	stdout, stderr io.Writer
 	environ        []string
+	command        string // the command line, as results record it
 }
+
+// notify prints a line that the operator must see.
+func (a *app) notify(format string, args ...any) { fmt.Fprintf(a.stderr, format+"\n", args...) }
 
 // exitError carries the exit code of a command that has said all it had to
 // say.
@@ -41,6 +45,7 @@ func (e codedError) Unwrap() error { return e.error }
 
 // run executes one command line and gives the exit code.
 func (a *app) run(ctx context.Context, args []string) int {
+	a.command = commandLine(args)
 	root := a.root()
 	started := false
 	root.PersistentPreRun = func(*cobra.Command, []string) { started = true }
@@ -74,12 +79,15 @@ func (a *app) root() *cobra.Command {
 	root := &cobra.Command{
 		Use:   "chatbench",
 		Short: "Benchmark and chaos-test a chatnode cluster",
-		Long: `chatbench runs a workload against a chatnode cluster. Use --spawn N to start a temporary cluster of
-N processes, or --target HOST:PORT,… to use a running cluster.
+		Long: `Start with chatbench measure, which measures latency and failover and writes an HTML report.
+
+Most other commands run one workload. Use --spawn N to start a temporary cluster of N processes, or
+--target HOST:PORT,… to use a running cluster, in which the workload's conversations then remain.
 
 A workload writes one JSON line per measurement to standard output, or to the file given by --out.
-Add --text for readable output, or use chatbench report to plot the results.`,
-		Example:       "  chatbench throughput --spawn 3 --text",
+chatbench report turns those lines into a page. --text prints readable output instead; add
+--out results.jsonl to get both.`,
+		Example:       "  chatbench measure\n  chatbench throughput --spawn 3 --text --out results.jsonl",
 		SilenceUsage:  true,
 		SilenceErrors: true,
 	}
@@ -88,7 +96,7 @@ Add --text for readable output, or use chatbench report to plot the results.`,
 		a.syncCommand(), a.searchCommand(), a.historyCommand(), a.maintenanceCommand(),
 		a.stormCommand(), a.clientsCommand(), a.presenceCommand(), a.growCommand(),
 		a.changesCommand(), a.importCommand(), a.mixedCommand(), a.audienceCommand(), a.datasetCommand(), a.scaleCommand(),
-		a.filesCommand(), a.reportCommand(), chaosCommand(a.stdout, a.stderr), a.planCommand(), a.calibrateCommand(), a.compareCommand(),
+		a.filesCommand(), a.measureCommand(), a.reportCommand(), chaosCommand(a.stdout, a.stderr), a.planCommand(), a.calibrateCommand(), a.compareCommand(),
 	)
 	for _, cmd := range root.Commands() {
 		units.ExtendFlags(cmd.Flags())

@@ -153,7 +153,7 @@ memory, which includes garbage and therefore depends on when the nodes last coll
 func (a *app) failoverCommand() *cobra.Command {
 	w := bench.DefaultFailover()
 	var list strings.Builder
-	for _, name := range []string{"kill", "pause", "stop", "partition", "one-way", "replace", "transfer", "rolling"} {
+	for _, name := range []string{"kill", "pause", "stop", "partition", "one-way", "replace", "transfer", "rolling", "manual"} {
 		fmt.Fprintf(&list, "  %-9s %s\n", name, bench.FailoverFaults[name])
 	}
 	cmd := &cobra.Command{
@@ -199,15 +199,26 @@ the fault or from a later send. Conversations whose Raft group was not affected 
 			if err := one.Validate(); err != nil {
 				return err
 			}
-			if c.spawn.Nodes == 0 && len(c.addresses) > 0 && !one.Harmless() {
-				return bench.ErrNotSpawned
+			if one.Manual() && !fs.Changed("repetitions") {
+				one.Repetitions = 1
+			}
+			if err := c.allow(one); err != nil {
+				return err
 			}
 			all = append(all, one)
-			c.spawn.Network = c.spawn.Network || one.CutsNetwork()
 		}
 		return c.with(cmd.Context(), a, all...)
 	}
 	return cmd
+}
+
+// allow prepares a temporary cluster for a fault. It rejects a fault that does not suit the cluster before anything is started.
+func (c *common) allow(w bench.Failover) error {
+	if c.spawn.Nodes == 0 && len(c.addresses) == 0 {
+		return nil // a later error says that the cluster is missing
+	}
+	c.spawn.Network = c.spawn.Network || w.CutsNetwork()
+	return w.Suits(c.spawn.Nodes)
 }
 
 func (a *app) growCommand() *cobra.Command {

@@ -1,6 +1,9 @@
-.PHONY: figures regressions calibrate
+.PHONY: report figures regressions calibrate
 
-figures: build ## measure throughput, latency and failover
+report: build ## measure latency and failover in three minutes, and write report.html
+	bin/chatbench measure
+
+figures: build ## measure throughput, latency and failover in 15 minutes, and keep the results in results/
 	@bench/figures.sh
 
 calibrate: build ## measure the figures of chatbench plan, check its predictions, and update docs/operations/scaling.md

@@ -20,6 +20,7 @@ type Usage struct {
 	RSS       int64         // of the processes, at the moment
 	DiskBytes int64         // written to the device below the data, by anyone
 	Stolen    time.Duration // of the processors, by the host of a virtual machine
+	AllCPU    time.Duration // of every process on the machine
 }
 
 // userHZ is the unit of /proc/PID/stat on every Linux port that Go runs on.
@@ -40,7 +41,7 @@ func Used(pids []int, dir string) Usage {
 		u.OwnCPU = time.Duration(self.Utime.Nano() + self.Stime.Nano())
 	}
 	if b, err := os.ReadFile("/proc/stat"); err == nil {
-		u.Stolen = parseStolen(b)
+		u.Stolen, u.AllCPU = parseStolen(b), parseCPUTimes(b, 1, 2, 3) // user, nice and system
 	}
 	if dir != "" {
 		u.DiskBytes = deviceWritten(dir)
@@ -54,6 +55,7 @@ func (u Usage) Sub(earlier Usage) Usage {
 	u.OwnCPU -= earlier.OwnCPU
 	u.DiskBytes -= earlier.DiskBytes
 	u.Stolen -= earlier.Stolen
+	u.AllCPU -= earlier.AllCPU
 	return u
 }
 
@@ -109,17 +111,23 @@ func parseStat(b []byte) (cpu time.Duration, rss int64) {
 
 // parseStolen reads the eighth number of the first line of /proc/stat: ticks in
 // which a processor had work and the host ran something else on it.
-func parseStolen(b []byte) time.Duration {
+func parseStolen(b []byte) time.Duration { return parseCPUTimes(b, 8) }
+
+// parseCPUTimes adds up columns of the first line of /proc/stat.
+func parseCPUTimes(b []byte, columns ...int) (sum time.Duration) {
 	line, _, _ := bytes.Cut(b, []byte("\n"))
 	f := bytes.Fields(line)
 	if len(f) < 9 || string(f[0]) != "cpu" {
 		return 0
 	}
-	n, err := strconv.ParseInt(string(f[8]), 10, 64)
-	if err != nil {
-		return 0
+	for _, column := range columns {
+		n, err := strconv.ParseInt(string(f[column]), 10, 64)
+		if err != nil {
+			return 0
+		}
+		sum += time.Duration(n) * (time.Second / userHZ)
 	}
-	return time.Duration(n) * time.Second / userHZ
+	return sum
 }
 
 const sectorBytes = 512 // of /proc/diskstats, whatever the device has
