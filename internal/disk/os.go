@@ -5,10 +5,12 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"path/filepath"
+	"slices"
 	"time"
 )
 
-// OS is the operating system's file system.
+// OS is the operating system's file system. What root creates through it belongs to the directory's owner; see [InheritOwner].
 var OS FS = osFS{}
 
 // ErrNoLocks is the result of [FS.Lock] on an operating system for which locking is not implemented.
@@ -17,25 +19,51 @@ var ErrNoLocks = errors.New("file locks are not supported on this operating syst
 type osFS struct{}
 
 func (osFS) OpenFile(name string, flag int, perm fs.FileMode) (File, error) {
-	f, err := os.OpenFile(name, flag, perm)
+	f, err := OpenFile(name, flag, perm)
 	if err != nil {
 		return nil, err
 	}
 	return f, nil
 }
 
-func (osFS) Stat(name string) (fs.FileInfo, error)        { return os.Stat(name) }
-func (osFS) MkdirAll(name string, perm fs.FileMode) error { return os.MkdirAll(name, perm) }
-func (osFS) Rename(from, to string) error                 { return os.Rename(from, to) }
-func (osFS) Remove(name string) error                     { return os.Remove(name) }
-func (osFS) RemoveAll(name string) error                  { return os.RemoveAll(name) }
+// OpenFile is [FS.OpenFile] of [OS], for callers that need an *os.File.
+func OpenFile(name string, flag int, perm fs.FileMode) (*os.File, error) {
+	creates := flag&os.O_CREATE != 0 && isMissing(name)
+	f, err := os.OpenFile(name, flag, perm)
+	if err == nil && creates {
+		InheritOwner(name)
+	}
+	return f, err
+}
+
+func (osFS) MkdirAll(name string, perm fs.FileMode) error {
+	var missing []string
+	for dir := filepath.Clean(name); isMissing(dir) && dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		missing = append(missing, dir)
+	}
+	err := os.MkdirAll(name, perm)
+	for _, dir := range slices.Backward(missing) { // also after a failure, which may have created some of them
+		InheritOwner(dir)
+	}
+	return err
+}
+
+func isMissing(name string) bool {
+	_, err := os.Lstat(name)
+	return errors.Is(err, fs.ErrNotExist)
+}
+
+func (osFS) Stat(name string) (fs.FileInfo, error) { return os.Stat(name) }
+func (osFS) Rename(from, to string) error          { return os.Rename(from, to) }
+func (osFS) Remove(name string) error              { return os.Remove(name) }
+func (osFS) RemoveAll(name string) error           { return os.RemoveAll(name) }
 
 func (osFS) Chtimes(name string, accessed, modified time.Time) error {
 	return os.Chtimes(name, accessed, modified)
 }
 
 func (osFS) Lock(name string) (io.Closer, error) {
-	f, err := os.OpenFile(name, os.O_RDWR|os.O_CREATE, 0o600)
+	f, err := OpenFile(name, os.O_RDWR|os.O_CREATE, 0o600)
 	if err != nil {
 		return nil, err
 	}
@@ -43,9 +71,15 @@ func (osFS) Lock(name string) (io.Closer, error) {
 		_ = f.Close() // nothing was written
 		return nil, err
 	}
-	return lockedFile{f}, nil
+	return lockedFile{f, noteTenant(name)}, nil
 }
 
-type lockedFile struct{ file *os.File }
+type lockedFile struct {
+	file         *os.File
+	forgetTenant func()
+}
 
-func (l lockedFile) Close() error { return errors.Join(unlock(l.file), l.file.Close()) }
+func (l lockedFile) Close() error {
+	l.forgetTenant()
+	return errors.Join(unlock(l.file), l.file.Close())
+}

@@ -68,6 +68,7 @@ func (d *directory) createOnce(name string) (draft, error) {
 	if err != nil {
 		return nil, err
 	}
+	disk.InheritOwner(f.Name())
 	return &fileDraft{in: d, name: name, file: f}, nil
 }
 

@@ -2,6 +2,8 @@ package store
 
 import (
 	"github.com/cockroachdb/pebble/v2/vfs"
+	"io"
+	"io/fs"
 
 	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/internal/shortage"
@@ -53,6 +55,7 @@ func (d Disks) Of(path string) Disk {
 	return d(path)
 }
 
+// diskFS is the real file system for Pebble. Like [disk.OS], it gives new files to the owner of their directory.
 type diskFS struct{ vfs.FS }
 
 // Unwrap implements [vfs.FS].
@@ -60,8 +63,24 @@ func (f diskFS) Unwrap() vfs.FS { return f.FS }
 
 // Create implements [vfs.FS].
 func (f diskFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
+	defer disk.InheritOwner(name)
 	return shortage.Retry(func() (vfs.File, error) { return f.FS.Create(name, category) })
 }
+
+// OpenReadWrite implements [vfs.FS].
+func (f diskFS) OpenReadWrite(name string, category vfs.DiskWriteCategory, opts ...vfs.OpenOption) (vfs.File, error) {
+	defer disk.InheritOwner(name)
+	return f.FS.OpenReadWrite(name, category, opts...)
+}
+
+// Lock implements [vfs.FS].
+func (f diskFS) Lock(name string) (io.Closer, error) {
+	defer disk.InheritOwner(name) // its descriptors are only paths, so closing them does not release the POSIX lock
+	return f.FS.Lock(name)
+}
+
+// MkdirAll implements [vfs.FS].
+func (diskFS) MkdirAll(dir string, perm fs.FileMode) error { return disk.OS.MkdirAll(dir, perm) }
 
 // Open implements [vfs.FS].
 func (f diskFS) Open(name string, opts ...vfs.OpenOption) (vfs.File, error) {

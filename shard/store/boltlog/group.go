@@ -49,7 +49,7 @@ var _ store.GroupLog = (*group)(nil)
 
 // open opens or creates the file. The caller must hold mu, unless g is not shared yet.
 func (g *group) open() error {
-	if err := os.MkdirAll(filepath.Dir(g.path), 0o700); err != nil {
+	if err := disk.OS.MkdirAll(filepath.Dir(g.path), 0o700); err != nil {
 		return err
 	}
 	if err := rewriteFile(g.path); err != nil {
@@ -78,7 +78,7 @@ func (g *group) openBolt() error {
 
 // rewriteFile makes the existing content of a file durable, as well as the directory entry of a new file.
 func rewriteFile(path string) error {
-	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600)
+	f, err := disk.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600)
 	if err != nil {
 		return err
 	}

@@ -1,0 +1,13 @@
+//go:build !linux
+
+package disk
+
+import "io/fs"
+
+// InheritOwner does nothing on this operating system.
+func InheritOwner(string) {}
+
+func noteTenant(string) (forget func()) { return func() {} }
+
+// Owner returns the ID of the user who owns a file, if the operating system has such IDs.
+func Owner(fs.FileInfo) (user int, ok bool) { return 0, false }
