@@ -6,11 +6,13 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io/fs"
 	"net"
 	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
+	"syscall"
 	"time"
 
 	"github.com/chatnode/chatnode/auth"
@@ -33,6 +35,10 @@ const specBytesMax = 1 << 20
 // abandon finishes a cancellation, and applies the settings cluster.abandon and cluster.discard, before the data directory is opened.
 func (n *Node) abandon() error {
 	on, path, c := n.how.Machine.Disk.OrLocal(), n.cfg.DataDir, &n.cfg.Cluster
+	// The steps below would report an unusable directory as a failure to cancel a restore.
+	if _, err := on.Stat(filepath.Join(path, store.IdentityFile)); errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.ENOTDIR) {
+		return chat.E("start", chat.Invalid, "cannot open the data directory", err)
+	}
 	root := cmp.Or(n.cfg.Files.Dir, filepath.Join(path, files.DefaultDir))
 	if err := datadir.FinishCancel(on, path, datadir.Settings{Abandon: c.Abandon, Discard: c.Discard, FilesDir: root}, n.log); err != nil {
 		return fmt.Errorf("return to the old cluster: %w", err)

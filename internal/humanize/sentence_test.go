@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"syscall"
 	"testing"
 
 	"github.com/chatnode/chatnode/chat"
@@ -39,11 +40,25 @@ func TestErrorsAreSentences(t *testing.T) {
 
 func TestOf(t *testing.T) {
 	inner := chat.E("open", chat.Conflict, "another process uses it", errors.New("lock"))
+	denied := fmt.Errorf("load: %w", &os.PathError{Op: "open", Path: "/data/promises", Err: syscall.EACCES})
+	rename := &os.LinkError{Op: "rename", Old: "a", New: "b", Err: syscall.EIO}
 	for _, tt := range []struct {
 		err  error
 		want string
 	}{
 		{errors.New("plain: text"), "plain: text"},
+		{chat.E("open", chat.Invalid, "cannot read it", denied), "cannot read it: open /data/promises: permission denied (invalid)"},
+		{chat.E("open", chat.Invalid, "cannot lock it", syscall.EIO), "cannot lock it: input/output error (invalid)"},
+		{chat.E("keep", chat.Internal, "cannot save", rename), "cannot save: rename a b: input/output error (internal)"},
+		{
+			chat.E("restore", chat.Internal, "cannot restore", chat.E("open", chat.Invalid, "cannot read it", denied)),
+			"cannot restore: cannot read it: open /data/promises: permission denied (internal)",
+		},
+		{
+			chat.E("restore", chat.Internal, "cannot restore", humanize.New("open", chat.Invalid, "cannot read it", denied)),
+			"cannot restore: cannot read it: open /data/promises: permission denied (internal)",
+		},
+		{errors.Join(inner, chat.E("join", chat.Timeout, "no answer", nil)), "another process uses it: lock (conflict)\nno answer (timeout)"},
 		{inner, "another process uses it: lock (conflict)"},
 		{chat.E("authenticate", chat.BadToken, "", nil), "bad join token (bad_join_token)"},
 		{chat.E("mint", chat.Invalid, "a user id is short", errors.New("sub is no user id")), "a user id is short (invalid)"},

@@ -16,6 +16,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"net/http"
 	"strings"
 	"sync/atomic"
@@ -110,9 +111,13 @@ func loadCredentials(cfg Config) (*credentials.Credentials, error) {
 	default:
 		profile := cmp.Or(cfg.Getenv("AWS_PROFILE"), "default")
 		keys := credentials.NewFileAWSCredentials(source, profile)
-		if v, err := keys.GetWithContext(nil); err != nil || v.AccessKeyID == "" || v.SecretAccessKey == "" {
-			// Omit the library's error, because it may quote a secret from the file.
-			return nil, fmt.Errorf("cannot load S3 credentials: %s must be readable and set aws_access_key_id and aws_secret_access_key under [%s]", source, profile)
+		v, err := keys.GetWithContext(nil)
+		if unreadable, ok := errors.AsType[*fs.PathError](err); ok {
+			return nil, fmt.Errorf("cannot load S3 credentials: %w", unreadable)
+		}
+		if err != nil || v.AccessKeyID == "" || v.SecretAccessKey == "" {
+			// Omit the library's other errors, because they may quote a secret from the file.
+			return nil, fmt.Errorf("cannot load S3 credentials: %s must set aws_access_key_id and aws_secret_access_key under [%s]", source, profile)
 		}
 		return keys, nil
 	}

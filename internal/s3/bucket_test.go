@@ -151,10 +151,10 @@ func TestKeys(t *testing.T) {
 	server := s3test.Start(t)
 	noEnv := func(string) string { return "" }
 	file := filepath.Join(t.TempDir(), "keys")
-	for _, source := range []string{"", file} {
+	for source, want := range map[string]string{"": "AWS_ACCESS_KEY_ID", file: "no such file"} {
 		at, _, _ := s3.ParseAddress(server.Address("") + "&credentials=" + source)
-		if _, err := s3.Open(s3.Config{Address: at, Getenv: noEnv}); err == nil {
-			t.Errorf("credentials=%s: opened without keys", source)
+		if _, err := s3.Open(s3.Config{Address: at, Getenv: noEnv}); !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("credentials=%s: got %v, want %q", source, err, want)
 		}
 	}
 	text := "[default]\naws_access_key_id = " + s3test.KeyID + "\naws_secret_access_key = " + s3test.Secret + "\n"

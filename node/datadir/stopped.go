@@ -3,6 +3,7 @@ package datadir
 import (
 	"cmp"
 	"errors"
+	"io/fs"
 	"path/filepath"
 
 	"github.com/chatnode/chatnode/chat"
@@ -26,7 +27,9 @@ type Stopped struct {
 // OpenStopped opens the data directory of a stopped node. The argument `among` is the number of directories that share
 // the open file limit. OpenStopped returns [store.ErrLocked] if the node is running.
 func OpenStopped(on store.Disk, path string, among int) (_ *Stopped, err error) {
-	if _, err := on.Stat(filepath.Join(path, store.IdentityFile)); err != nil {
+	if _, err := on.Stat(filepath.Join(path, store.IdentityFile)); errors.Is(err, fs.ErrPermission) {
+		return nil, chat.E("open", chat.Invalid, "cannot open the data directory", err)
+	} else if err != nil {
 		return nil, chat.Plain("open", chat.Invalid, path+" is not the data directory of a node that has joined a cluster: "+err.Error(), err)
 	}
 	s := new(Stopped)

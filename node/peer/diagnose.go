@@ -85,7 +85,7 @@ func amongEnrolled(ctx context.Context, dial Dialer, secure bool, addr string) *
 func unreached(addr string, err error) string {
 	host, _, _ := net.SplitHostPort(addr) // already validated
 	if e, ok := errors.AsType[*net.DNSError](err); ok && !e.IsTimeout {
-		return fmt.Sprintf("cannot resolve the host name %s", host)
+		return fmt.Sprintf("cannot resolve the host name %s (%s)", host, e.Err)
 	}
 	if errors.Is(err, syscall.ECONNREFUSED) {
 		return fmt.Sprintf("nothing is listening at %s (connection refused): check that the node is running and that this is its peer port", addr)

@@ -274,7 +274,11 @@ func EnrolAt(ctx context.Context, via network.Network, keys *certs.Keyring, addr
 		if got, again, err = enrolOnce(ctx, via, keys, other, e, p); len(again) == 0 && !errors.Is(err, ErrUnanswered) {
 			return got, err
 		}
-		err = chat.E("enrol", chat.Unavailable, "the certificate-issuing node at "+other+" did not complete a TLS handshake for the certificate request", nil)
+		var cause error
+		if silent, ok := errors.AsType[unanswered](err); ok {
+			cause = silent.error // without the mark, which would make the caller diagnose addr instead
+		}
+		err = chat.E("enrol", chat.Unavailable, "the request was redirected to the node at "+other+", which did not respond", cause)
 	}
 	return got, err
 }

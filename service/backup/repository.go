@@ -154,6 +154,8 @@ func isCorruption(err error) bool {
 // explain adds advice for the operator to disk space and file system errors.
 func (p *Repository) explain(op string, err error) error {
 	switch {
+	case chat.CodeOf(err) == chat.Invalid: // it has been explained already
+		return err
 	case store.IsNoSpace(err):
 		return chat.Plain(op, chat.DiskFull,
 			fmt.Sprintf("not enough disk space for the backup in %s: free some space, or use a destination on a larger disk", p), err)

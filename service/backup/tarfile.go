@@ -13,10 +13,12 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/disk"
+	"github.com/chatnode/chatnode/internal/humanize"
 )
 
 const (
@@ -161,18 +163,26 @@ func (t *tarFile) check() error {
 	})
 }
 
+// lockError tells a lock that another process holds from a file system that cannot lock, on which waiting would not help.
+func lockError(path string, err error) error {
+	if errors.Is(err, syscall.EWOULDBLOCK) {
+		return chat.Plain(opTake, chat.Busy, "another backup is being written to "+path+": wait for it to finish", err)
+	}
+	return humanize.New(opTake, chat.Invalid, "cannot lock "+path+" (use a file system that supports locks, or back up to a directory)", err)
+}
+
 // begin opens and locks the file for one backup.
 func (t *tarFile) begin() error {
 	if _, err := MakeDir(disk.OS, filepath.Dir(t.path)); err != nil {
 		return err
 	}
-	f, err := os.OpenFile(t.path, os.O_RDWR|os.O_CREATE, 0o600)
+	f, err := disk.OpenFile(t.path, os.O_RDWR|os.O_CREATE, 0o600)
 	if err != nil {
 		return err
 	}
 	if err := lockFile(f); err != nil {
 		_ = f.Close()
-		return chat.Plain(opTake, chat.Busy, "another backup is being written to "+t.path+": wait for it to finish", err)
+		return lockError(t.path, err)
 	}
 	if err := t.index(f); err != nil {
 		return err

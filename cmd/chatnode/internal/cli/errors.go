@@ -35,6 +35,10 @@ func (e TemporaryError) Unwrap() error { return e.Err }
 
 // PrintError prints err to standard error. It escapes control characters, because the text may come from a remote server.
 func (a *App) PrintError(err error) {
-	text := humanize.Printable(humanize.Of(tui.Advise(err)))
+	text := humanize.Of(tui.Advise(err))
+	if advice := permissionAdvice(err); advice != "" {
+		text += "\n" + advice
+	}
+	text = humanize.Printable(text)
 	fmt.Fprintln(a.Stderr, "chatnode: "+strings.ReplaceAll(text, "\n", "\nchatnode: "))
 }

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"net/url"
 	"path"
 	"slices"
@@ -28,12 +29,13 @@ const (
 )
 
 var (
-	lostFile     = source.Omitted("attachments", "their messages were omitted or deleted")
-	linkedFile   = source.Omitted("attachments", "only linked in the export, and --download-files is not set")
-	failedFile   = source.Omitted("attachments", "their downloads failed repeatedly")
-	damagedFile  = source.Omitted("attachments", "unreadable in the export")
-	oversizeFile = source.Omitted("attachments", "larger than the server accepts (files.max_bytes, files.user_bytes)")
-	changedFile  = source.Omitted("attachments", "changed since an interrupted import uploaded them")
+	lostFile      = source.Omitted("attachments", "their messages were omitted or deleted")
+	linkedFile    = source.Omitted("attachments", "only linked in the export, and --download-files is not set")
+	failedFile    = source.Omitted("attachments", "their downloads failed repeatedly")
+	forbiddenFile = source.Omitted("attachments", "permission denied in the export")
+	damagedFile   = source.Omitted("attachments", "unreadable in the export")
+	oversizeFile  = source.Omitted("attachments", "larger than the server accepts (files.max_bytes, files.user_bytes)")
+	changedFile   = source.Omitted("attachments", "changed since an interrupted import uploaded them")
 )
 
 // errUnreadable marks a failure to read a file from the export.
@@ -154,20 +156,28 @@ func (s *sender) transfer(ctx context.Context, f *source.File, id chat.ClientID,
 	err = retry(ctx, func() error {
 		r, err := open()
 		if err != nil {
-			return errUnreadable
+			return fmt.Errorf("%w: %w", errUnreadable, err)
 		}
 		defer r.Close()
 		return s.Client.Upload(ctx, route, size, transferStall, exportReader{r})
 	})
 	switch code := chat.CodeOf(err); {
 	case errors.Is(err, errUnreadable):
-		return damagedFile, nil
+		return whyUnreadable(err), nil
 	case code == chat.TooLarge:
 		return oversizeFile, nil
 	case code == chat.Conflict, code == chat.Exists:
 		return changedFile, nil
 	}
 	return omitted, err
+}
+
+// whyUnreadable tells a damaged file from one whose permissions the operator can correct.
+func whyUnreadable(err error) source.Reason {
+	if errors.Is(err, fs.ErrPermission) {
+		return forbiddenFile
+	}
+	return damagedFile
 }
 
 // uploadsOf returns the limit on a user's concurrent uploads in all conversations.

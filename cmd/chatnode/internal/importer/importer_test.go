@@ -1,11 +1,15 @@
 package importer
 
 import (
+	"fmt"
+	"io"
+	"io/fs"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/source"
 )
 
 func TestRetryAfterLongUpload(t *testing.T) {
@@ -22,4 +26,12 @@ func TestRetryAfterLongUpload(t *testing.T) {
 			t.Errorf("gave up after %d attempts and %v: %v", attempts, retried, err)
 		}
 	})
+}
+
+func TestUnreadableFilesKeepTheirCause(t *testing.T) {
+	for cause, want := range map[error]source.Reason{fs.ErrPermission: forbiddenFile, io.ErrUnexpectedEOF: damagedFile} {
+		if got := whyUnreadable(fmt.Errorf("%w: %w", errUnreadable, cause)); got != want {
+			t.Errorf("%v is reported as %v, want %v", cause, got, want)
+		}
+	}
 }

@@ -302,8 +302,10 @@ func (d *devices) acceptRestore(ctx context.Context, _ []string) error {
 
 func (d *devices) forget(ctx context.Context, _ []string) error {
 	dir := d.ownDir(d.cmd, d.c).path
-	if _, err := os.Stat(dir); err != nil {
+	if _, err := os.Stat(dir); errors.Is(err, os.ErrNotExist) {
 		return errors.New("this machine has no device keys (end-to-end encryption keys) for your account")
+	} else if err != nil {
+		return fmt.Errorf("cannot read the device keys: %w", err)
 	}
 	warning := "To read encrypted conversations on this machine again, you will need another linked device or a recovery code."
 	if st, err := d.d.Status(ctx); err == nil && st.Ready && !slices.ContainsFunc(st.Devices, func(l sealed.Listed) bool { return l.ID != st.Own }) {
