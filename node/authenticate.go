@@ -36,8 +36,7 @@ func givenSecret(c Config, dev bool) (string, error) {
 	case secret == "" && dev:
 		return "", nil
 	case secret == "":
-		return "", errors.New("auth.secret: a secret for signing tokens is required: generate one (head -c 32 /dev/urandom | base64 > FILE) and pass " +
-			"--auth-secret-file FILE, or use chatnode dev for a local trial")
+		return "", errNoSecret
 	case auth.Key([]byte(secret)) == nil:
 		return "", fmt.Errorf("auth.secret: the secret has %d bytes but must have at least %d", len(textfile.Word([]byte(secret))), auth.SecretBytesMin)
 	}

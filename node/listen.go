@@ -15,6 +15,7 @@ import (
 	"github.com/chatnode/chatnode/internal/network"
 	"github.com/chatnode/chatnode/internal/permanent"
 	"github.com/chatnode/chatnode/node/fdbudget"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 // ports are the bound listeners of a node, before TLS.
@@ -26,27 +27,35 @@ type ports struct {
 // nothing.
 func bind(ctx context.Context, on network.Network, l Listen) (*ports, error) {
 	p := &ports{}
-	var err error
-	if p.client, err = listen(ctx, on, "listen.client", l.Client); err != nil {
-		return nil, err
-	}
+	var clientErr, peerErr, debugErr error
+	p.client, clientErr = listen(ctx, on, "listen.client", l.Client)
 	if l.Peer != "" {
-		if p.peer, err = listen(ctx, on, "listen.peer", l.Peer); err != nil {
-			return nil, errors.Join(err, p.close())
-		}
+		p.peer, peerErr = listen(ctx, on, "listen.peer", l.Peer)
 	}
 	if l.Debug != "" {
-		if p.debug, err = listen(ctx, on, "listen.debug", l.Debug); err != nil {
-			return nil, errors.Join(err, p.close())
-		}
+		p.debug, debugErr = listen(ctx, on, "listen.debug", l.Debug)
+	}
+	if err := errors.Join(clientErr, peerErr, debugErr); err != nil {
+		return nil, errors.Join(err, p.close())
 	}
 	return p, nil
+}
+
+// explainBusyPort replaces the error of [bind] if this node is already running, in which case other ports would not help.
+func (n *Node) explainBusyPort(err error) error {
+	if store.InUse(n.how.Machine.Disk, n.cfg.DataDir) {
+		return fmt.Errorf("%s: %w", n.cfg.DataDir, store.ErrLocked)
+	}
+	return err
 }
 
 func listen(ctx context.Context, on network.Network, key, addr string) (network.Listener, error) {
 	l, err := on.Listen(ctx, addr)
 	if errors.Is(err, syscall.EADDRINUSE) {
 		return nil, permanent.Error(fmt.Errorf("%s: %s is in use by another process: stop that process or choose another port", key, addr))
+	}
+	if errors.Is(err, syscall.EADDRNOTAVAIL) {
+		return nil, fmt.Errorf("%s: %s is not an address of this machine: correct it or, behind NAT, set it as the advertised address instead", key, addr)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", key, err)

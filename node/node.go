@@ -169,7 +169,7 @@ func (n *Node) start(ctx context.Context) error {
 	// found before anything is written.
 	bound, err := bind(ctx, n.how.Machine.Network, n.cfg.Listen)
 	if err != nil {
-		return err
+		return n.explainBusyPort(err)
 	}
 	n.run("ports", func(context.Context) error { return bound.close() })
 	n.addrs = bound.addresses(n.cfg)
@@ -240,6 +240,7 @@ func (n *Node) finishStart(ctx context.Context, debug net.Listener) error {
 	n.background("self-test", n.testSpeed)
 	n.startAccountDuties()
 	n.startAddressAnnouncer()
+	n.background("reachability", n.warnIfUnreached)
 	n.serveDebug(debug)
 	n.background("file watcher", n.reloader.Run)
 	if n.how.Dev {

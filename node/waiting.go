@@ -91,6 +91,13 @@ func (n *Node) newWaitingRoom(ctx context.Context, bound *ports, secret string) 
 		w.open(ctx, bound)
 		return w.own, nil
 	}
+	w.bootstrapper.OpenPeerPort = func() (err error) {
+		if w.own, err = auth.NewHS256([]byte(secret), n.cfg.Auth.Audience); err != nil {
+			return permanent.Error(err)
+		}
+		w.stop = w.openPeerPort(ctx, bound, func(context.Context, net.Conn) {}) // it takes no part in a restore
+		return nil
+	}
 	w.bootstrapper.Told = func(why string) {
 		n.log.Info("the data directory is empty; the node is waiting to join or create a cluster", "data_dir", n.cfg.DataDir, "reason", why)
 		if n.how.Waiting != nil {
@@ -108,17 +115,13 @@ func (w *waitingRoom) open(ctx context.Context, bound *ports) {
 	mux.HandleFunc("POST "+RestorePath, w.serveRestore)
 	w.running.Go(func() { w.n.serveWaiting(ctx, bound.client, mux) })
 
-	peers := sharedListener{bound.peer}
-	others := w.n.seats(peers, "peer", w.n.files.Limit, waitingSeats) // a restore connects to all nodes
-	w.running.Go(func() { w.answerPeers(ctx, others) })
-
+	closePeerPort := w.openPeerPort(ctx, bound, w.restore.Serve)
 	w.running.Go(func() { w.restore.Watch(ctx) })
 
 	w.stop = func() {
 		cancel()
-		_ = others.Close() // stops accepting peer probes
+		closePeerPort()
 		w.running.Wait()
-		peers.giveBack()
 		if err := w.restore.Close(); err != nil { // all that the new cluster needs was durable before it was created
 			w.n.log.Warn("failed to close the stores of the restore", "err", err)
 		}
@@ -131,16 +134,29 @@ func (w *waitingRoom) close() {
 	}
 }
 
-func (w *waitingRoom) answerPeers(ctx context.Context, l net.Listener) {
-	for {
-		c, err := l.Accept()
-		if err == nil {
-			w.running.Go(func() {
-				peer.AnswerWaiter(ctx, c, w.own, w.bootstrapper.Waiter, func(c net.Conn) { w.restore.Serve(ctx, c) })
-			})
-		} else if !mono.Sleep(ctx, acceptPause) {
-			return
+// openPeerPort answers the probes of other nodes, and passes the connections of a restore to serveCall, until stop is called.
+func (w *waitingRoom) openPeerPort(ctx context.Context, bound *ports, serveCall func(context.Context, net.Conn)) (stop func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	shared := sharedListener{bound.peer}
+	l := w.n.seats(shared, "peer", w.n.files.Limit, waitingSeats) // a restore connects to all nodes
+	var answering sync.WaitGroup
+	answering.Go(func() {
+		for {
+			c, err := l.Accept()
+			if err == nil {
+				answering.Go(func() {
+					peer.AnswerWaiter(ctx, c, w.own, w.bootstrapper.Waiter, func(c net.Conn) { serveCall(ctx, c) })
+				})
+			} else if !mono.Sleep(ctx, acceptPause) {
+				return
+			}
 		}
+	})
+	return func() {
+		cancel()
+		_ = l.Close() // only stops accepting
+		answering.Wait()
+		shared.giveBack()
 	}
 }
 

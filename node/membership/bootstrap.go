@@ -150,7 +150,7 @@ func Resolve(ctx context.Context, d Deps, c Config) (Membership, error) {
 	case restoring != nil:
 		m.Map, m.Plan, err = r.await(ctx)
 	case len(c.JoinPeers) > 0:
-		m.Map, err = r.join(ctx)
+		m.Map, err = r.joinOnly(ctx)
 	case !c.Bootstrap && len(d.Peers) > 0 && c.Bootstrapper != nil:
 		m.Map, m.Plan, err = r.await(ctx)
 	case !c.Bootstrap:

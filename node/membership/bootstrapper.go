@@ -38,6 +38,8 @@ type Bootstrapper struct {
 	// Open starts serving requests from other nodes and operators. It is called only if the node has no cluster yet and has
 	// to wait for one. The argument returns the node's record for the placement map.
 	Open func(own func() (shard.Node, error)) (peer.Prover, error)
+	// OpenPeerPort replaces Open for a node that may only join. It answers just the probe with which the cluster checks the node's address.
+	OpenPeerPort func() error
 	// Told is called whenever there is a new reason why the node cannot join a cluster yet.
 	Told func(why string)
 
@@ -56,7 +58,7 @@ type founded struct {
 	err  error
 }
 
-// NewBootstrapper returns a [Bootstrapper]. Set the callback fields `Open` and `Told` before passing it to [Resolve].
+// NewBootstrapper returns a [Bootstrapper]. Set its callback fields before passing it to [Resolve].
 func NewBootstrapper() *Bootstrapper {
 	l := &Bootstrapper{orders: make(chan chan<- founded), pauses: make(chan func()), restored: wake.New(), left: make(chan struct{})}
 	_, _ = rand.Read(l.id[:]) // never returns an error
@@ -105,7 +107,8 @@ func (r *resolver) await(ctx context.Context) (*shard.Map, *datadir.Plan, error)
 	}
 	if len(tokens) == 0 && len(r.Peers) > 1 {
 		return nil, nil, permanent.Error(fmt.Errorf("the data directory %s is empty: if this node has run before, is its disk mounted? "+
-			"A new node needs a join token: generate one (head -c 32 /dev/urandom | base64 > FILE) and pass the same --join-token-file to all nodes", r.Dir.Path()))
+			"A new node needs a join token. If the cluster exists, get one with chatnode nodes add ID. "+
+			"For a new cluster, generate one (head -c 32 /dev/urandom | base64 > FILE) and pass the same --join-token-file to all nodes", r.Dir.Path()))
 	}
 	restoring, err := r.restoring()
 	if err != nil {

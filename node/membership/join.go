@@ -11,6 +11,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/meta"
 	"github.com/chatnode/chatnode/internal/backoff"
+	"github.com/chatnode/chatnode/internal/humanize"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/permanent"
 	"github.com/chatnode/chatnode/node/datadir"
@@ -21,12 +22,25 @@ import (
 // joinBackoff has jitter, because the nodes and front-ends of a cluster often start together.
 var joinBackoff = backoff.Policy{Min: 100 * time.Millisecond, Max: 2 * time.Second, Jitter: true}
 
+// ErrNoToken is the error of a node that has to join a cluster without a join token.
+var ErrNoToken = errors.New("cluster.join_token: a join token of the cluster is required: pass it in --join-token-file or CHATNODE_CLUSTER_JOIN_TOKEN")
+
+// joinOnly is [resolver.join] for a node that will not wait for a new cluster, and so does not serve its peer port yet.
+func (r *resolver) joinOnly(ctx context.Context) (*shard.Map, error) {
+	if b := r.Bootstrapper; b != nil {
+		b.founding.Store(true) // keeps waiting nodes from creating a cluster on the assumption that this one has none
+		if err := b.OpenPeerPort(); err != nil {
+			return nil, err
+		}
+	}
+	return r.join(ctx)
+}
+
 // join tries the peers until one accepts this node, and then binds the data directory to that cluster.
 func (r *resolver) join(ctx context.Context) (*shard.Map, error) {
 	tokens, err := r.Tokens()
 	if err == nil && len(tokens) == 0 {
-		err = errors.New("cluster.join_token: a join token is required: pass the token that chatnode start --bootstrap printed in --join-token-file or " +
-			"CHATNODE_CLUSTER_JOIN_TOKEN")
+		err = ErrNoToken
 	}
 	if err != nil {
 		return nil, permanent.Error(err)
@@ -142,11 +156,15 @@ func (r *resolver) askPeers(ctx context.Context, let func(ctx context.Context, a
 	stopped := ctx
 	ctx, cancel := context.WithTimeout(ctx, r.JoinTimeout)
 	defer cancel()
+	var before []error // the failures of the previous attempt
 	for attempt := 1; ; attempt++ {
 		var why []error
 		wrong, silent := 0, 0 // peers that are misconfigured, and peers that timed out
-		for _, addr := range r.JoinPeers {
+		for i, addr := range r.JoinPeers {
 			m, err := r.askAt(ctx, stopped, "join", addr, let)
+			if err != nil && ctx.Err() != nil && before != nil {
+				err = before[i] // this attempt was cut short, so its error would hide the real cause
+			}
 			switch {
 			case err == nil:
 				return m, nil
@@ -158,23 +176,32 @@ func (r *resolver) askPeers(ctx context.Context, let func(ctx context.Context, a
 				silent++
 			}
 			why = append(why, err)
-			r.Logger.Info("attempt to join the cluster failed", "err", err)
 		}
+		failure := joinDistinct(why)
 		if wrong == len(why) {
-			return nil, permanent.Error(errors.Join(why...))
+			return nil, permanent.Error(failure)
 		}
-		r.waiting(errors.Join(why...))
+		if before == nil || joinDistinct(before).Error() != failure.Error() {
+			r.Logger.Warn("attempt to join the cluster failed; retrying", "err", failure)
+		}
+		before = why
+		r.waiting(failure)
 		if !mono.Sleep(ctx, joinBackoff.Delay(attempt)) {
 			if err := stopped.Err(); err != nil {
 				return nil, fmt.Errorf("joining the cluster was interrupted: %w", err)
 			}
-			err := fmt.Errorf("gave up joining the cluster after %v: %w", r.JoinTimeout, errors.Join(why...))
+			err := fmt.Errorf("gave up joining the cluster after %v: %w", r.JoinTimeout, failure)
 			if wrong+silent == len(why) {
 				return nil, permanent.Error(err)
 			}
 			return nil, permanent.Transient(err) // at least one failure may be temporary
 		}
 	}
+}
+
+// joinDistinct joins errors without repeating a message. Several peers give the same one if they redirect to their leader.
+func joinDistinct(errs []error) error {
+	return errors.Join(slices.CompactFunc(slices.Clone(errs), func(a, b error) bool { return humanize.Of(a) == humanize.Of(b) })...)
 }
 
 // errNoPeer indicates that a peer address is unusable, so that retrying the address cannot help.
@@ -186,7 +213,8 @@ var errNoPeer = errors.New("this node cannot join the cluster through this peer 
 func (d *Deps) askAt(ctx, stopped context.Context, op, addr string, let func(ctx context.Context, addr string) (*shard.Map, error)) (*shard.Map, error) {
 	op += " at " + addr
 	if addr == d.Node.Peer {
-		return nil, permanent.Mark(chat.E(op, chat.Invalid, "this is the node's own address: set --peer to another node of the cluster", nil), errNoPeer)
+		const own = "this is the node's own address: set --peer to another node of the cluster, or correct --advertise-peer"
+		return nil, permanent.Mark(chat.E(op, chat.Invalid, own, nil), errNoPeer)
 	}
 	m, err := let(ctx, addr)
 	if err == nil {
@@ -210,6 +238,6 @@ func (d *Deps) askAt(ctx, stopped context.Context, op, addr string, let func(ctx
 // advice is the text appended to a join rejection, by error code.
 var advice = map[chat.Code]string{
 	chat.BadToken: ": use the token printed at the cluster's first start or by the last chatnode join-token rotate, " +
-		"or create one with chatnode join-token create; pass it in --join-token-file or CHATNODE_CLUSTER_JOIN_TOKEN",
+		"or create one with chatnode nodes add ID; pass it in --join-token-file or CHATNODE_CLUSTER_JOIN_TOKEN",
 	chat.Exists: " (if this node has run before, is its disk mounted?)",
 }

@@ -60,7 +60,7 @@ func OpenDir(on Disk, path string) (*Dir, error) {
 func OpenDamagedDir(on Disk, path string) (*Dir, error) {
 	const op = "open data directory"
 	if err := on.MkdirAll(path, 0o700); err != nil {
-		return nil, chat.E(op, chat.Invalid, "cannot create the data directory: check the path and its permissions", err)
+		return nil, chat.E(op, chat.Invalid, "cannot create the data directory", err)
 	}
 	lock, err := lockDir(on, path)
 	if err != nil {
@@ -133,6 +133,19 @@ func ReplaceFile(fsys disk.FS, dir, name string, content []byte) error {
 	return atomicfile.WriteFile(fsys, filepath.Join(dir, name), content, 0o600)
 }
 
+// InUse reports whether a process is known to have the data directory at path open. It creates nothing.
+func InUse(on Disk, path string) bool {
+	file := filepath.Join(path, LockFile)
+	if _, err := on.Stat(file); err != nil {
+		return false
+	}
+	lock, err := on.Lock(file)
+	if err == nil {
+		lock.Close()
+	}
+	return errors.Is(err, disk.ErrLocked)
+}
+
 func lockDir(on Disk, path string) (io.Closer, error) {
 	const op = "open data directory"
 	lock, err := on.Lock(filepath.Join(path, LockFile))
@@ -142,7 +155,7 @@ func lockDir(on Disk, path string) (io.Closer, error) {
 	case errors.Is(err, disk.ErrLocked):
 		err = ErrLocked
 	case unopened:
-		return nil, chat.E(op, chat.Invalid, "cannot write to the data directory: check its owner and permissions", err)
+		return nil, chat.E(op, chat.Invalid, "cannot write to the data directory", err)
 	case errors.Is(err, disk.ErrNoLocks):
 		err = chat.E(op, chat.Invalid, "a node cannot run on this operating system: run it on Linux (on Windows, use WSL); client commands do work here", nil)
 	default:

@@ -52,6 +52,8 @@ func followPage(t *testing.T, page string, want ...string) {
 			} else {
 				exchangeMessage(t, m, links[0], links[1])
 			}
+		case strings.Contains(block, "chatnode nodes add"):
+			defer growCluster(t, m, block)()
 		default:
 			output.WriteString(m.run(block))
 		}

@@ -105,22 +105,32 @@ var signInLink = regexp.MustCompile(`http\S+#ticket=\S+`)
 // sign-in links of ann and bob, and a function that stops the node as Ctrl-C would.
 func (m *machine) startNode(block string) (links []string, stop func()) {
 	m.t.Helper()
+	printed, stop := m.startServer(block)
+	if links = signInLink.FindAllString(printed, -1); len(links) != 2 {
+		m.t.Fatalf("%sprinted %d sign-in links, want 2:\n%s", block, len(links), printed)
+	}
+	return links, stop
+}
+
+// startServer is like [machine.startNode] for any node, and returns the output up to the ready line.
+func (m *machine) startServer(block string) (printed string, stop func()) {
+	m.t.Helper()
 	cmd, output := m.start(block)
-	var printed strings.Builder
-	for lines := bufio.NewScanner(output); lines.Scan(); {
-		fmt.Fprintln(&printed, lines.Text())
-		if strings.HasPrefix(lines.Text(), "ready ") {
-			break
+	for lines := bufio.NewScanner(output); !strings.Contains("\n"+printed, "\nready "); printed += lines.Text() + "\n" {
+		if !lines.Scan() {
+			m.t.Fatalf("%s\nended before the node was ready:\n%s", block, printed)
 		}
 	}
-	if links = signInLink.FindAllString(printed.String(), -1); len(links) != 2 {
-		m.t.Fatalf("%sprinted %d sign-in links, want 2:\n%s", block, len(links), printed.String())
-	}
-	return links, func() {
+	ended := make(chan struct{})
+	go func() {
+		defer close(ended)
+		_, _ = io.Copy(io.Discard, output)
+	}()
+	return printed, func() {
 		if err := syscall.Kill(-cmd.Process.Pid, syscall.SIGINT); err != nil {
 			m.t.Fatalf("the node exited before it was stopped: %v", err)
 		}
-		_, _ = io.Copy(io.Discard, output)
+		<-ended
 		_ = cmd.Wait() // make reports Ctrl-C as a failure
 	}
 }

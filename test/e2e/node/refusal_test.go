@@ -71,7 +71,9 @@ func TestRefusals(t *testing.T) {
 		{"absent secret file", line("start", "--bootstrap", fresh("a3"), ports(), "--auth-secret-file", filepath.Join(dir, "none")), 1, "no such file"},
 		{"empty directory", line("start", fresh("a4"), ports(), secret), 1, "--bootstrap"},
 		{"no directory", line("start", "--bootstrap", ports(), secret), 1, "--data-dir"},
-		{"directory is a file", line("start", "--bootstrap", "--data-dir", file("plain", "x"), ports(), secret), 1, "data directory"},
+		{"directory is a file", line("start", "--bootstrap", "--data-dir", file("plain", "x"), ports(), secret), 1, "not a directory"},
+		{"path through a file", line("start", "--data-dir", file("plain", "x")+"/d", ports(), secret), 1, "chatnode: cannot open the data directory: stat"},
+		{"same command twice", line("start", "--data-dir", n.Dir, "--listen-client", n.Client, "--listen-peer", n.Peer, secret), 1, "uses this data directory"},
 		{"second process", line("start", "--data-dir", n.Dir, "--node-id", n.ID, ports(), secret), 1, "another process uses this data directory"},
 		{
 			"busy client port", line("start", "--bootstrap", fresh("a5"), "--listen-client", busy.Addr().String(), "--listen-peer", clustertest.Addr(t), secret),

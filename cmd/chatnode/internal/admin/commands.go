@@ -25,6 +25,7 @@ func Commands(shared *cli.App) []cli.Command {
 		{New: a.channelCommand, Heading: "Workspace"},
 		{New: a.workspaceCommand, Heading: "Workspace"},
 
+		{New: a.addNodeCommand, Under: "nodes"},
 		{New: a.drainCommand, Under: "nodes", Was: "drain"},
 		{New: a.removeCommand, Under: "nodes", Was: "remove"},
 		{New: a.transferLeadershipCommand, Under: "groups", Was: "transfer-leadership"},

@@ -71,31 +71,46 @@ only once, because the cluster stores only its hash. The token's ID is printed
 on standard error.
 
 Pass the token to the new node with --join-token-file, in the same way as the
-shared join token.`,
+shared join token. "chatnode nodes add" also prints the new node's command line.`,
 		Example: "  chatnode cluster join-token create --node-id n4 --ttl 30m > n4.token",
 		Args:    cobra.NoArgs,
 	}
-	ttl := cmd.Flags().Duration("ttl", time.Hour, "how long the token stays valid, from 1m to 30d")
+	var ttl time.Duration
+	tokenTTLFlag(cmd, &ttl)
 	node := cmd.Flags().String("node-id", "", "restrict the token to the node with this ID (default: any node)")
 	cmd.PreRunE = func(*cobra.Command, []string) error {
-		switch ms := ttl.Milliseconds(); {
-		case ms < meta.TokenLifeMinMS || ms > meta.TokenLifeMaxMS:
-			return cli.UsageError(fmt.Sprintf("invalid --ttl %v: it must be between 1m and 720h (30 days)", *ttl))
-		case *node != "" && !shard.ValidNodeID(shard.NodeID(*node)):
+		if *node != "" && !shard.ValidNodeID(shard.NodeID(*node)) {
 			return cli.UsageError(fmt.Sprintf("invalid --node-id %q: use 1 to %d letters, digits, hyphens, underscores or dots", *node, shard.NodeIDBytesMax))
 		}
-		return nil
+		return checkTokenTTL(ttl)
 	}
 	return a.WithClient(cmd, func(ctx context.Context, c *adminclient.Client, _ []string) error {
-		token := datadir.RandomHex(datadir.JoinTokenMin)
-		hash := meta.HashToken(token)
-		req := admin.CreateTokenRequest{Hash: hex.EncodeToString(hash[:]), TTLSeconds: int32(ttl.Seconds()), Node: shard.NodeID(*node)}
-		if err := adminclient.Command(ctx, c, joinTokensPath+"/create", req); err != nil {
+		token, err := createToken(ctx, c, shard.NodeID(*node), ttl)
+		if err != nil {
 			return err
 		}
-		fmt.Fprintf(a.Stderr, "join token %s admits %s and expires in %v\n", hash.ID(), cmp.Or(*node, "one node"), *ttl)
+		fmt.Fprintf(a.Stderr, "join token %s admits %s and expires in %v\n", meta.HashToken(token).ID(), cmp.Or(*node, "one node"), ttl)
 		return a.Printf("%s\n", token)
 	})
+}
+
+func tokenTTLFlag(cmd *cobra.Command, ttl *time.Duration) {
+	cmd.Flags().DurationVar(ttl, "ttl", time.Hour, "how long the token stays valid, from 1m to 30d")
+}
+
+func checkTokenTTL(ttl time.Duration) error {
+	if ms := ttl.Milliseconds(); ms < meta.TokenLifeMinMS || ms > meta.TokenLifeMaxMS {
+		return cli.UsageError(fmt.Sprintf("invalid --ttl %v: it must be between 1m and 720h (30 days)", ttl))
+	}
+	return nil
+}
+
+// createToken registers and returns a new single-use join token, for any node if node is "".
+func createToken(ctx context.Context, c *adminclient.Client, node shard.NodeID, ttl time.Duration) (string, error) {
+	token := datadir.RandomHex(datadir.JoinTokenMin)
+	hash := meta.HashToken(token)
+	req := admin.CreateTokenRequest{Hash: hex.EncodeToString(hash[:]), TTLSeconds: int32(ttl.Seconds()), Node: node}
+	return token, adminclient.Command(ctx, c, joinTokensPath+"/create", req)
 }
 
 func (a *app) listTokensCommand() *cobra.Command {

@@ -123,24 +123,32 @@ func (a *App) BaseURL(addr, dataDir string) (string, error) {
 // ErrNoCredentials means that neither a token nor a secret was supplied. A saved session may still exist.
 var ErrNoCredentials = errors.New("no credentials found: use --token, --auth-secret-file, or the --data-dir of a dev node")
 
-// Signer returns a token signer that uses the secret from the flags or the environment.
-func (a *App) Signer(cmd *cobra.Command) (*auth.HS256, error) {
+// SecretFile returns the file that has the auth secret according to the flags and the environment, or "" if there is none.
+func (a *App) SecretFile(cmd *cobra.Command) string {
 	file, dataDir := FlagText(cmd, "auth-secret-file"), FlagText(cmd, "data-dir")
-	secret := a.Env("CHATNODE_AUTH_SECRET")
 	if file == "" && dataDir != "" {
 		if running, _ := readRunFile(dataDir); running.DevSecret { // a secret in the environment belongs to another cluster
 			file = filepath.Join(dataDir, node.DevSecretFile)
 		}
 	}
-	if file == "" && secret == "" {
-		file = a.Env("CHATNODE_AUTH_SECRET_FILE")
+	if file != "" || a.Env("CHATNODE_AUTH_SECRET") != "" {
+		return file
 	}
-	if file == "" && secret == "" && dataDir != "" {
+	if file = a.Env("CHATNODE_AUTH_SECRET_FILE"); file == "" && dataDir != "" {
 		file = filepath.Join(dataDir, node.DevSecretFile)
 	}
+	return file
+}
+
+// Signer returns a token signer that uses the secret from the flags or the environment.
+func (a *App) Signer(cmd *cobra.Command) (*auth.HS256, error) {
+	file, secret := a.SecretFile(cmd), a.Env("CHATNODE_AUTH_SECRET")
 	switch {
 	case file != "":
 		b, err := textfile.ReadFile(file)
+		if errors.Is(err, os.ErrNotExist) && FlagText(cmd, "auth-secret-file") == "" && a.Env("CHATNODE_AUTH_SECRET_FILE") == "" {
+			return nil, fmt.Errorf("pass --auth-secret-file, because only a dev node keeps the auth secret in its data directory: %w", err)
+		}
 		if err != nil {
 			return nil, fmt.Errorf("cannot read the auth secret: %w", err)
 		}

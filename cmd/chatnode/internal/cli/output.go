@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"strings"
 	"text/tabwriter"
 	"unicode/utf8"
@@ -135,6 +136,17 @@ func ShellQuote(s string) string {
 		return s
 	}
 	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
+}
+
+// Invocation returns the shell command that starts this program again, given the path with which the program was
+// started.
+func Invocation(path string) string {
+	// The command "go run" starts the program from the build cache or from a temporary directory. The paths of both
+	// directories contain "go-build".
+	if strings.Contains(path, string(filepath.Separator)+"go-build") {
+		return "go run ./cmd/chatnode"
+	}
+	return ShellQuote(cmp.Or(path, "chatnode"))
 }
 
 // PrintSecret prints a secret that cannot be retrieved again.

@@ -1,10 +1,8 @@
 package server
 
 import (
-	"cmp"
 	"fmt"
 	"path/filepath"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -33,12 +31,11 @@ stops. If you provide no auth secret, the node generates one and stores it in th
   chatnode dev --listen-client 192.168.1.20:7400 --insecure`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return a.serveNode(cmd, func([]string) (node.Options, error) { return node.Options{Bootstrap: true, Dev: true}, nil })
+			return a.serveNode(cmd, func([]string) node.Options { return node.Options{Bootstrap: true, Dev: true} })
 		},
 	}
 	def := node.Default()
 	def.NodeID = "dev"
-	def.Cluster.Replicas = 1
 	def.Log.Level = "warn"
 	def.Auth.Registration = account.Open
 	def.Auth.Findable = "everyone"
@@ -54,7 +51,7 @@ stops. If you provide no auth secret, the node generates one and stores it in th
 // announceDev prints the sign-in links and addresses of a dev node, and commands that can be pasted into another terminal.
 func (a *app) announceDev(n *node.Node, links string) {
 	at, dir := n.Addresses(), n.DataDir()
-	name, secret := invocation(a.Name), ""
+	name, secret := cli.Invocation(a.Name), ""
 	if file := n.SecretFile(); file != "" { // otherwise the secret is in the environment, which the pasted commands read too
 		secret = " --auth-secret-file " + cli.ShellQuote(file)
 	}
@@ -69,15 +66,4 @@ func (a *app) announceDev(n *node.Node, links string) {
   token    %s token ann%s
   chat     %s chat %s --user ann%s
 `, links, dir, at.ClientURL(), at.SocketURL(), name, secret, name, devConv, where)
-}
-
-// invocation returns the shell command that starts this program again, given the path with which the program was
-// started.
-func invocation(path string) string {
-	// The command "go run" starts the program from the build cache or from a temporary directory. The paths of both
-	// directories contain "go-build".
-	if strings.Contains(path, string(filepath.Separator)+"go-build") {
-		return "go run ./cmd/chatnode"
-	}
-	return cli.ShellQuote(cmp.Or(path, "chatnode"))
 }

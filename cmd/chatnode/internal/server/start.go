@@ -8,6 +8,7 @@ import (
 	"os"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -41,9 +42,7 @@ If the addresses of all nodes have changed, use --peer to give the new ones.`,
   chatnode start --bootstrap --data-dir ./n1 --auth-secret-file auth.secret`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return a.serveNode(cmd, func(peers []string) (node.Options, error) {
-				return node.Options{Bootstrap: bootstrap, Peers: peers}, nil
-			})
+			return a.serveNode(cmd, func(peers []string) node.Options { return node.Options{Bootstrap: bootstrap, Peers: peers} })
 		},
 	}
 	cmd.Flags().BoolVar(&bootstrap, "bootstrap", false, "create a new cluster if the data directory is empty")
@@ -53,59 +52,32 @@ If the addresses of all nodes have changed, use --peer to give the new ones.`,
 	return cmd
 }
 
-func (a *app) joinCommand() *cobra.Command {
-	cmd := &cobra.Command{
-		Use:   "join --peer HOST:PORT",
-		Short: "Run a node that joins an existing cluster",
-		Long: `Join the cluster that the peer belongs to, and run as one of its nodes. If the
-data directory has already joined the cluster, the node simply restarts.
-
-Joining requires the cluster's join token, which is printed when the cluster is
-created. Pass it with --join-token-file or in CHATNODE_CLUSTER_JOIN_TOKEN.
-
-To join a channel, use "chatnode conversation join".`,
-		Example: "  chatnode join --config /etc/chatnode/chatnode.yaml --peer n1:7401 --join-token-file join.token",
-		Args:    cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			return a.serveNode(cmd, func(peers []string) (node.Options, error) {
-				if len(peers) == 0 {
-					return node.Options{}, cli.UsageError("--peer is required: specify the peer address (HOST:PORT) of a node in the cluster")
-				}
-				return node.Options{JoinPeers: peers}, nil
-			})
-		},
-	}
-	movedFromFlag(cmd)
-	nodeFlags(cmd.Flags(), node.Default())
-	showCommonFlags(cmd, commonNodeFlags...)
-	return cmd
-}
-
 // movedFromFlag adds a flag that is deliberately not a setting: it is a statement about one move.
 func movedFromFlag(cmd *cobra.Command) {
 	cmd.Flags().String("moved-from", "", "confirm that this node no longer runs at its previous peer address `HOST:PORT`, if the cluster cannot verify that")
 }
 
-// serveNode runs a node until the context is canceled or the node fails. begin returns the command's startup options
-// for the configured peers.
-func (a *app) serveNode(cmd *cobra.Command, begin func(peers []string) (node.Options, error)) error {
+// serveNode loads and checks the configuration, and runs the node. begin returns the command's startup options for the configured peers.
+func (a *app) serveNode(cmd *cobra.Command, begin func(peers []string) node.Options) error {
 	cfg, loaded, err := a.LoadConfig(cmd)
 	if err != nil {
 		return err
 	}
-	how, err := begin(cfg.Cluster.Peers)
-	if err != nil {
-		return err
-	}
+	how := begin(cfg.Cluster.Peers)
 	if how.Dev && cfg.DataDir == "" {
 		if cfg.DataDir, err = os.MkdirTemp("", "chatnode-dev-"); err != nil {
 			return fmt.Errorf("cannot create a temporary data directory: %w", err)
 		}
 		defer func() { _ = os.RemoveAll(cfg.DataDir) }()
 	}
-	if err := cfg.Validate(); err != nil {
+	if err := cfg.Preflight(how); err != nil {
 		return err
 	}
+	return a.runNode(cmd, cfg, loaded, how)
+}
+
+// runNode runs a node until the context is canceled or the node fails.
+func (a *app) runNode(cmd *cobra.Command, cfg node.Config, loaded config.Loaded, how node.Options) error {
 	how.AnyID = loaded.From("node_id") == "default"
 	how.GrowCache = loaded.From("storage.cache_bytes") == "default"
 	how.MovedFrom, _ = cmd.Flags().GetString("moved-from") // dev has no such flag
@@ -189,7 +161,7 @@ func (a *app) serve(ctx context.Context, cfg node.Config, loaded config.Loaded, 
 		a.notify("STOPPING=1")
 		err = stopNode(context.WithoutCancel(ctx), s, err, cfg.StopAfter, log)
 	}
-	if err != nil && !permanent.Is(err) {
+	if err != nil && !permanent.Is(err) && !errors.Is(err, syscall.EACCES) {
 		return cli.TemporaryError{Err: err}
 	}
 	return err
