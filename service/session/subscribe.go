@@ -155,10 +155,7 @@ func (s *Session) open(b *subscription, ref uint64, from chat.Seq, at readStart)
 		s.reply(&wire.Reply{Type: wire.Unsubscribed, Ref: ref, Conv: b.conv})
 		return
 	}
-	// The stream was requested together with the subscription, so a subscription that has been queued does not wait any longer.
-	waiting, cancel := context.WithDeadline(s.reads.ctx, at.at.Add(s.deps.Backend.RoundTrip().Timeout(s.cfg.TryWait)))
-	b.tail.AwaitStream(waiting)
-	cancel()
+	s.awaitStream(b, at)
 	var first firstRead
 	read := func(ctx context.Context) (_ reads.Page, err error) {
 		first, err = s.readFirst(ctx, b, from)
@@ -214,6 +211,18 @@ func (s *Session) open(b *subscription, ref uint64, from chat.Seq, at readStart)
 	if first.withReceipts && !b.closed {
 		s.beginReceipts(b, &first)
 	}
+}
+
+// awaitStream waits for the leader's stream, so that the subscription's first read can replace the hub's. Far from the nodes, that would cost
+// the client a round trip, so both read at the same time.
+func (s *Session) awaitStream(b *subscription, at readStart) {
+	deadline := at.at // the stream was requested together with the subscription, so one that has been queued does not wait any longer
+	if !s.deps.Backend.RoundTrip().Far() {
+		deadline = deadline.Add(s.cfg.TryWait)
+	}
+	ctx, cancel := context.WithDeadline(s.reads.ctx, deadline)
+	defer cancel()
+	b.tail.AwaitStream(ctx)
 }
 
 // firstRead is the result of a subscription's first read.

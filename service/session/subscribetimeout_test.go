@@ -60,14 +60,21 @@ func (l lateStream) AwaitStream(ctx context.Context) {
 	l.Tail.AwaitStream(ctx)
 }
 
-func TestSubscriptionWaitsOneRoundTripForTheStream(t *testing.T) {
+// On a LAN, a subscription waits briefly for its stream, which saves a read. Far from the nodes, waiting would double its latency.
+func TestOnlyANearSubscriptionWaitsForTheStream(t *testing.T) {
 	t.Parallel()
-	for delay, want := range map[time.Duration]bool{200 * time.Millisecond: true, time.Hour: false} {
+	for _, tc := range []struct {
+		delay     time.Duration
+		far, want bool
+	}{{time.Millisecond, false, true}, {time.Hour, false, false}, {time.Millisecond, true, false}} {
+		delay, want := tc.delay, tc.want
 		synctest.Test(t, func(t *testing.T) {
 			c := sessiontest.New(t)
 			c.Room(t, "r", "bob")
 			deps := c.Deps()
-			sessiontest.UseBackend(deps, otherRegion{c})
+			if tc.far {
+				sessiontest.UseBackend(deps, otherRegion{c})
+			}
 			var awaited atomic.Bool
 			deps.Tails = func(id chat.ConvID, live bool, moved func()) session.Tail {
 				return lateStream{c.Tails(id, live, moved), delay, &awaited}
