@@ -211,6 +211,7 @@ var levelFeatures = map[Level][]FeatureArea{
 			"a password from `chatnode user reset` ends when the identity provider rejects its user",
 		}},
 		{"Integrations", []string{"retries of messages whose [labels](../guides/before-send-webhook.md#buttons-and-polls) a webhook rewrites differently each time"}},
+		{"Operations", []string{"a [preferred zone](three-regions.md#choose-the-preferred-zone) for leaders"}},
 	},
 }
 

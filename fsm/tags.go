@@ -180,6 +180,7 @@ var (
 	TagReleaseGroup = declare(128, Level3, wholeGroup, overwritesSubjects(ByKey))
 	TagSteerBalance = declare(129, Level3, wholeGroup, overwrites(ByKey, "balance"))
 	TagUseListIndex = declare(130, Level6, wholeGroup, overwrites(ByRouter, "list index"))
+	TagPreferZone   = declare(710, Level9, wholeGroup, overwrites(ByKey, "preferred zone"))
 )
 
 // Slot moves; see fsm/move.

@@ -67,12 +67,16 @@ func (f *Frontend) frontends(ctx context.Context) []frontends.Frontend {
 	defer cancel()
 	nodes := f.view.Map().Nodes
 	first := int(shard.SlotOf(string(f.self))) // a hash, so that the front-ends ask different nodes
+	ids := make([]shard.NodeID, len(nodes))
 	for i := range nodes {
-		n := &nodes[(first+i)%len(nodes)]
-		if !f.pool.Up(n.ID) {
+		ids[i] = nodes[(first+i)%len(nodes)].ID
+	}
+	f.health.Rank(ids)
+	for _, id := range ids {
+		if !f.pool.Up(id) {
 			continue
 		}
-		b, err := f.pool.Frontends(ctx, n.ID)
+		b, err := f.pool.Frontends(ctx, id)
 		if err != nil {
 			continue
 		}

@@ -41,9 +41,6 @@ func (n *Node) Drain(over time.Duration) {
 
 // giveLeadershipsAway repeatedly transfers the leadership of this node's Raft groups to other nodes while the node is
 // draining or unfit to lead. One transfer is not enough, because an election can make the node a leader again.
-//
-// It does the same while the system clock is far off. Leaders call webhooks, push services and S3, and libraries check and sign those
-// requests with the system clock.
 func (n *Node) giveLeadershipsAway(ctx context.Context) {
 	for {
 		select {
@@ -51,17 +48,24 @@ func (n *Node) giveLeadershipsAway(ctx context.Context) {
 			return
 		case <-n.drains:
 		}
-		for n.draining.Load() || n.health.Own().Unfit() || n.clock.Status().Outvoted && !sabotage.OwnClock() {
-			if slow := n.health.Own().Slow; slow != "" {
-				n.host.Abandon(slow == shard.Network)
-			} else {
+		for n.declinesLeadership() || n.health.Own().Unfit() {
+			switch slow := n.health.Own().Slow; {
+			case slow == "":
 				n.host.HandOver(ctx)
+			case n.health.Abandons(), n.declinesLeadership():
+				n.host.Abandon(slow == shard.Network)
 			}
 			if !mono.Sleep(ctx, time.Second) {
 				return
 			}
 		}
 	}
+}
+
+// declinesLeadership reports whether the node is draining, or its system clock is far off. Leaders call webhooks, push services and S3, and
+// libraries check and sign those requests with the system clock.
+func (n *Node) declinesLeadership() bool {
+	return n.draining.Load() || n.clock.Status().Outvoted && !sabotage.OwnClock()
 }
 
 // Resume cancels a drain and accepts clients again.

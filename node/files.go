@@ -107,6 +107,7 @@ func (n *base) fileLocator() attachments.Locator {
 		Self: n.self, Local: n.uploads.dir,
 		Map:    func() *shard.Map { return n.view.Map() },
 		Up:     func(id shard.NodeID) bool { return n.pool.Up(id) },
+		Rank:   func(ids []shard.NodeID) { n.health.Rank(ids) },
 		Remote: func(id shard.NodeID) quorum.Replica { return n.uploads.client.Replica(id) },
 	}
 }

@@ -80,16 +80,16 @@ func (n *base) sendsAway() error {
 // offered reports whether discovery lists a store node. A process that has lost the cluster offers the nodes that it cannot reach.
 func (n *base) offered(s shard.Node) bool {
 	if s.ID == n.self {
-		return !n.health.Own().CutOff && !n.draining.Load()
+		return !n.health.Avoids(s.ID) && !n.draining.Load()
 	}
 	serving := n.sendsAway() == nil
-	return s.State == shard.Active && n.pool.Up(s.ID) == serving && !n.health.PeerCutOff(s.ID)
+	return s.State == shard.Active && n.pool.Up(s.ID) == serving && !n.health.Avoids(s.ID)
 }
 
 func (n *Node) sampleHealth(s *health.Sample) {
 	s.Leads, s.NodeFrames, s.Log = slices.ContainsFunc(n.host.Groups(), n.host.IsLeader), n.peers.NodeFrames(), n.host.LogStats()
 	s.Reads, s.CPUTime = n.stores.State.TakeReadStats(), n.how.Machine.CPU.Time()
-	s.ResponseBytes = n.peers.ResponseBytes()
+	s.ResponseBytes, s.Draining = n.peers.ResponseBytes(), n.draining.Load()
 	if _, due := n.health.SelfTest(); due {
 		n.selfTests.Notify()
 	}
@@ -97,7 +97,7 @@ func (n *Node) sampleHealth(s *health.Sample) {
 
 // testSpeed does the work of a request about once per second, while the health view asks for that.
 func (n *Node) testSpeed(ctx context.Context) {
-	for round := 0; ; round++ {
+	for {
 		select {
 		case <-ctx.Done():
 			return
@@ -106,9 +106,8 @@ func (n *Node) testSpeed(ctx context.Context) {
 		n.host.ProbeDisk()
 		n.stores.State.ProbeReads()
 		began := time.Now()
-		if witnesses, _ := n.health.SelfTest(); len(witnesses) > 0 {
-			n.pool.ProbeTransfer(ctx, witnesses[round%len(witnesses)])
-		}
+		witnesses, _ := n.health.SelfTest()
+		n.pool.ProbeTransfer(ctx, witnesses)
 		mono.Sleep(ctx, min(max(time.Since(began), time.Second), selfTestPauseMax)) // leaves most of a narrow link to Raft
 	}
 }

@@ -74,6 +74,7 @@ func (n *Node) openReplication(listener net.Listener) (_, _ net.Listener, err er
 	}
 	n.copies = admin.NewCopies(admin.CopiesDeps{
 		Clock: n.clock, Self: n.self, Host: n.host, Router: n.router, Pool: n.pool, Reserve: n.reserve, Logger: n.log, EraseWithin: n.cfg.Storage.EraseWithin,
+		Health: n.health,
 	})
 	n.onStop("copies", n.copies.Stop)
 	n.archives = admin.OpenArchives(n.dir, n.copies)
@@ -178,7 +179,7 @@ func (n *Node) openHost(listener net.Listener) error {
 	}
 	var err error
 	n.host, err = raftgroup.Open(cfg, raftgroup.Deps{
-		Clock:   n.clock,
+		Clock: n.clock, Declines: n.declinesLeadership,
 		Cluster: n.cluster, NodeID: n.self, Logs: n.stores.Logs, State: n.stores.State, Machine: n.machine,
 		Listener: listener, Dial: n.certs.Dialer(peer.ALPNRaft), Addresses: n.agent.Address, Placed: n.agent.Placed, VerifyPeer: n.certs.Guard().Verify,
 		Gate: n.admission.Gate, Watermarks: n.dir, Reserve: n.reserve, Fatal: n.fatal, Logger: n.log, Metrics: n.metrics.Raft(n.cpu.Proposed), Tracer: n.tracer,
@@ -351,7 +352,7 @@ func (n *Node) status() shard.NodeStatus {
 		BeforeSend: n.beforeSend.Fingerprint(), Late: n.late.status(), Clock: shard.ClockStatus(n.clock.Status()), Email: n.mailer.Status(),
 		FreeBytes: int64(n.reserve.Free()), DiskFull: n.reserve.Full(), LogBytes: n.stores.Logs.Stats().Bytes, Bucket: n.bucketStatus(),
 		IndexBehindMS: n.search.Behind().Milliseconds(), ScrubOverdueMS: n.scrub.Overdue().Milliseconds(), Backup: n.archives.Continuous(),
-		Health: *n.health.Own(), LateJobs: n.cpu.Late(), BackupDestinations: n.archives.Destinations(),
+		Health: *n.health.Own(), LateJobs: n.cpu.Late(), BackupDestinations: n.archives.Destinations(), RoundTripsMS: n.pool.ZoneRoundTrips(),
 	}
 }
 

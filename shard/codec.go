@@ -26,7 +26,8 @@ const (
 	mapTrust   = 8
 	mapBalance = 9
 
-	mapListIndex = 10
+	mapListIndex     = 10
+	mapPreferredZone = 11
 
 	groupEpoch   = 2
 	groupReplica = 3
@@ -50,7 +51,9 @@ func (m *Map) Append(dst []byte) []byte {
 	}
 	dst = appendString(AppendSlots(dst, mapRun, m.slots[:]), mapMoves, string(AppendMoves(nil, m.Moves, m.MovesPaused)))
 	dst = appendString(dst, mapTrust, string(m.Trust.append(nil)))
-	return appendUint(appendString(dst, mapBalance, string(m.Balance.Append(nil))), mapListIndex, m.ListIndex)
+	dst = appendString(dst, mapBalance, string(m.Balance.Append(nil)))
+	dst = appendUint(dst, mapListIndex, m.ListIndex)
+	return appendString(dst, mapPreferredZone, m.PreferredZone)
 }
 
 // AppendSlots appends a table of slots as runs under field number num.
@@ -119,6 +122,8 @@ func Decode(b []byte) (*Map, error) {
 			m.Balance, err = DecodeBalance(data)
 		case mapListIndex:
 			m.ListIndex = v
+		case mapPreferredZone:
+			m.PreferredZone = string(data)
 		}
 		return err
 	})

@@ -21,6 +21,7 @@ type Health struct {
 	Unreachable []NodeID `json:"unreachable,omitempty"` // the nodes to which it has no direct connection, whether or not they are running
 	CutOff      bool     `json:"cut_off,omitempty"`     // it reaches no quorum, and rejects clients
 	Unheard     bool     `json:"unheard,omitempty"`     // it reaches other nodes, but none of them reaches it
+	Draining    bool     `json:"draining,omitempty"`    // an operator wants its work to go elsewhere; false up to release 0.8.0
 	Probation   bool     `json:"probation,omitempty"`   // it has recovered too recently to be given leaderships for the sake of balance
 
 	DelayMS   int64    `json:"sync_ms,omitempty"`    // its longest recent wait for a resource; release 0.7.0 measures only syncs
@@ -38,3 +39,6 @@ func (h Health) IsSlow() bool { return h.Slow != "" || h.SlowDisk }
 
 // Unfit reports whether the node should lead no Raft group.
 func (h Health) Unfit() bool { return h.CutOff || h.Unheard || h.IsSlow() }
+
+// Avoided reports whether clients and requests should go to another node if they have a choice.
+func (h Health) Avoided() bool { return h.CutOff || h.Draining || h.IsSlow() }

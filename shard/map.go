@@ -57,6 +57,9 @@ type Map struct {
 
 	// ListIndex is the generation of the list index, which is the epoch at which the index was turned on. It is 0 while the index is off.
 	ListIndex uint64
+
+	// PreferredZone is the zone whose nodes lead the Raft groups of conversations while they are healthy. It is "" if all zones are equal.
+	PreferredZone string
 }
 
 // Spread assigns all slots evenly to conversation groups 1 … groups, each a
@@ -92,6 +95,9 @@ func (m *Map) check() error {
 	}
 	if len(m.Groups) < 2 || len(m.Groups) > GroupsMax+1 || len(m.Nodes) > NodesMax {
 		return fmt.Errorf("%w: invalid number of groups (%d) or nodes (%d)", errMap, len(m.Groups), len(m.Nodes))
+	}
+	if !Printable(m.PreferredZone, ZoneBytesMax) {
+		return fmt.Errorf("%w: invalid preferred zone", errMap)
 	}
 	if err := m.Balance.check(len(m.Groups)); err != nil {
 		return err
@@ -195,4 +201,15 @@ func (m *Map) Peer(id NodeID) string {
 		return n.Peer
 	}
 	return ""
+}
+
+// Zones returns the zones of the nodes, sorted by name.
+func (m *Map) Zones() (zones []string) {
+	for i := range m.Nodes {
+		if zone := m.Nodes[i].Zone; zone != "" {
+			zones = append(zones, zone)
+		}
+	}
+	slices.Sort(zones)
+	return slices.Compact(zones)
 }

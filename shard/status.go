@@ -37,6 +37,9 @@ type CopyStatus struct {
 	BytesPerSec float64 `json:"bytes_per_s"` // 0 while the snapshot waits for its turn
 }
 
+// MeasuredZonesMax limits [NodeStatus.RoundTripsMS]. More zones than that are racks, and their table would grow with the square of the cluster.
+const MeasuredZonesMax = 16
+
 // NodeStatus is what a node tells of itself.
 type NodeStatus struct {
 	Node   NodeID        `json:"node"`
@@ -78,6 +81,9 @@ type NodeStatus struct {
 	Backup         *BackupStatus `json:"backup,omitempty"`           // nil unless a continuous backup has reported since the node started
 
 	BackupDestinations []BackupDestination `json:"backup_destinations,omitempty"`
+
+	// RoundTripsMS has the round-trip time to the nearest responding node of each other zone. It is nil with more than [MeasuredZonesMax] zones.
+	RoundTripsMS map[string]float64 `json:"round_trips_ms,omitempty"`
 
 	Health Health       `json:"health,omitzero"`
 	Bucket BucketStatus `json:"bucket,omitzero"`

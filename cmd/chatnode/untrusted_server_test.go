@@ -23,7 +23,7 @@ func TestAnswersOfStrangers(t *testing.T) {
 	const escape = "\x1b]0;owned\a"
 	commands := [][]string{
 		{"status"}, {"status", "--json"}, {"members"}, {"members", "--json"}, {"groups"}, {"groups", "--json"},
-		{"transfer", "1", "n2"}, {"remove", "n2"},
+		{"transfer", "1", "n2"}, {"remove", "n2"}, {"groups", "prefer-zone", "a"},
 	}
 	answers := []struct {
 		name   string

@@ -85,14 +85,19 @@ func (c *Audit) Walk(f *fsm.Codec) {
 	fsm.Bytes(f, 2, &c.Command)
 }
 
-// inner decodes the wrapped command, or returns nil if there is none. The command must not require a higher feature
-// level than Audit itself, so that every node that can decode the entry can also apply it.
+// Auditable reports whether an [Audit] may wrap a command. The command must not require a higher feature level than Audit itself, so that
+// every node that can decode the entry can also apply it.
+func Auditable(tag fsm.Tag) bool {
+	return tag != fsm.TagAudit && tag != fsm.TagBootstrap && fsm.LevelOf(tag) <= fsm.LevelOf(fsm.TagAudit)
+}
+
+// inner decodes the wrapped command, or returns nil if there is none.
 func (c Audit) inner() (fsm.Command, error) {
 	if len(c.Command) == 0 {
 		return nil, nil
 	}
 	tag, body, err := fsm.Split(c.Command)
-	if err != nil || tag == fsm.TagAudit || tag == fsm.TagBootstrap || fsm.LevelOf(tag) > fsm.LevelOf(fsm.TagAudit) {
+	if err != nil || !Auditable(tag) {
 		return nil, chat.E("decode meta command", chat.Invalid, "this command cannot be recorded in the audit log", nil)
 	}
 	return decode(tag, body)

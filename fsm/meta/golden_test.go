@@ -66,6 +66,7 @@ func TestGoldenCommands(t *testing.T) {
 		{AddAuthority{From: 7, Authority: Authority{[]byte("c"), []byte("k")}, Founding: true}, "fa060c" + "0807" + "1206" + "0a0163" + "12016b" + "1801"},
 		{AdvanceTrust{From: 7}, "9a0702" + "0807"},
 		{UseListIndex{On: true}, "920802" + "0801"},
+		{PreferZone{Zone: "eu"}, "b22c04" + "0a026575"},
 	}
 	tags := map[fsm.Tag]bool{}
 	for _, tt := range tests {

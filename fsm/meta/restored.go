@@ -12,7 +12,7 @@ import (
 func WriteRestored(w fsm.Writer, m *shard.Map, token TokenHash) error {
 	err := errors.Join(
 		fsm.WriteLevel(w, uint32(shard.Meta), fsm.Level(m.Level)),
-		set(w, key(rowCluster, ""), fsm.Write(nil, cluster{id: m.Cluster, epoch: m.Epoch, token: token})),
+		set(w, key(rowCluster, ""), fsm.Write(nil, cluster{id: m.Cluster, epoch: m.Epoch, token: token, preferredZone: m.PreferredZone})),
 		set(w, key(rowSlots, ""), shard.AppendSlots(nil, 1, m.SlotTable())),
 	)
 	for i := range m.Nodes {

@@ -56,7 +56,8 @@ type cluster struct {
 	epoch uint64
 	token TokenHash
 
-	listIndex uint64 // see [shard.Map.ListIndex]; feature level 6
+	listIndex     uint64 // see [shard.Map.ListIndex]; feature level 6
+	preferredZone string // feature level 9
 }
 
 // Walk implements [fsm.Walker].
@@ -65,6 +66,7 @@ func (c *cluster) Walk(f *fsm.Codec) {
 	fsm.Uint(f, 2, &c.epoch, math.MaxUint64)
 	fsm.Hash(f, 3, c.token[:])
 	fsm.Uint(f, 4, &c.listIndex, math.MaxInt64)
+	fsm.Text(f, 5, &c.preferredZone)
 }
 
 func readRow[T any](r fsm.Reader, key []byte, decode func([]byte) (T, error)) (row T, ok bool, err error) {
@@ -122,7 +124,7 @@ func Read(r fsm.Reader) (m *shard.Map, ok bool, err error) {
 	if err != nil {
 		return nil, false, err
 	}
-	out := shard.Map{Cluster: c.id, Epoch: c.epoch, Level: uint32(level), Trust: t.public(), ListIndex: c.listIndex}
+	out := shard.Map{Cluster: c.id, Epoch: c.epoch, Level: uint32(level), Trust: t.public(), ListIndex: c.listIndex, PreferredZone: c.preferredZone}
 	err = errors.Join(
 		rows(r, rowNode, func(val []byte) error {
 			n, err := shard.DecodeNode(val)

@@ -19,6 +19,7 @@ var rules = fsm.MustRules(
 		changed, s.cluster.token = d.Token != s.cluster.token, d.Token
 		return res, changed, nil
 	}),
+	ofMap(applyPreferZone),
 	ofRows(applyState), ofRows(applyRemove), ofRows(applyReplicas), ofRows(applyAuthority), ofRows(applyAdvance),
 	ofRows(moving[BeginMove]), ofRows(moving[AbortMove]), ofRows(moving[SwitchMove]), ofRows(moving[EndMove]), ofRows(moving[PauseMoves]),
 	ofRows(growing[AddGroups]), ofRows(growing[Reserve]), ofRows(growing[Release]), ofRows(growing[SteerBalance]),

@@ -1,6 +1,7 @@
 package backoff
 
 import (
+	"cmp"
 	"time"
 )
 
@@ -12,6 +13,8 @@ const forgetAfter = 10 * time.Minute
 // Damper decides when to trust something again that has failed. It must work for five seconds, and twice as long after each relapse, up to five
 // minutes. The zero value has seen no failure.
 type Damper struct {
+	Least time.Duration // replaces the five seconds, unless it is 0
+
 	failures int
 	failing  bool
 	last     time.Time // of a failed observation
@@ -29,5 +32,7 @@ func (d *Damper) Observe(good bool) (trusted bool) {
 		d.last = time.Now()
 	}
 	d.failing = !good
-	return time.Since(d.last) >= holdDown.Delay(d.failures)
+	policy := holdDown
+	policy.Min = cmp.Or(d.Least, policy.Min)
+	return time.Since(d.last) >= policy.Delay(d.failures)
 }

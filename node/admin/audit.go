@@ -97,6 +97,7 @@ func recordOf(r *http.Request) meta.Record {
 // field name cannot evade the audit log.
 type target struct {
 	Node     any `json:"node,omitempty"`
+	Zone     any `json:"zone,omitempty"`
 	User     any `json:"user,omitempty"`
 	Conv     any `json:"conv,omitempty"`
 	Default  any `json:"default,omitempty"`
@@ -198,12 +199,14 @@ func (a *admin) logRecord(rec meta.Record) {
 		"action", rec.Action, "target", rec.Target, "result", string(rec.Result))
 }
 
-// propose commits a change and its audit record in a single entry of the meta group's log.
+// propose commits a change and its audit record in a single entry of the meta group's log. A command that is too new for that gets its
+// record afterward.
 func (a *admin) propose(ctx context.Context, rec meta.Record, cmd fsm.Command) error {
 	ctx, cancel := context.WithTimeout(ctx, moveTimeout)
 	defer cancel()
 	rec.ID = rand.Text()
-	if a.audits() {
+	together := a.audits() && meta.Auditable(cmd.Tag())
+	if together {
 		cmd = meta.Audited(rec, cmd)
 	}
 	res, err := a.Cluster.ProposeMeta(ctx, cmd)
@@ -211,7 +214,11 @@ func (a *admin) propose(ctx context.Context, rec meta.Record, cmd fsm.Command) e
 		err = res.Err(rec.Action)
 	}
 	rec.Result = chat.CodeOf(err)
-	a.logRecord(rec)
+	if together {
+		a.logRecord(rec)
+	} else {
+		a.record(ctx, rec)
+	}
 	return err
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/stall"
+	"github.com/chatnode/chatnode/node/health"
 	"github.com/chatnode/chatnode/node/peer"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/raftgroup"
@@ -37,6 +38,7 @@ type CopiesDeps struct {
 	Host    *raftgroup.Host
 	Router  *router.Router
 	Pool    *peer.Pool
+	Health  *health.View
 	Reserve *store.Reserve
 	Logger  *slog.Logger
 	Clock   *clustertime.Clock // nil means the system clock
@@ -243,7 +245,8 @@ func (c *Copies) position(ctx context.Context, leader shard.NodeID, g shard.Grou
 	return c.Pool.Position(ctx, leader, g)
 }
 
-// sources returns the reachable replicas in order of preference: the local follower, other followers, then the leader.
+// sources returns the reachable replicas in order of preference: by health and distance, and among equals the local follower, other
+// followers, then the leader.
 func (c *Copies) sources(g *shard.Group, leader shard.NodeID) []shard.NodeID {
 	all := slices.DeleteFunc(slices.Clone(g.Replicas), func(id shard.NodeID) bool { return id != c.Self && !c.Pool.Up(id) })
 	place := func(id shard.NodeID) int {
@@ -256,5 +259,6 @@ func (c *Copies) sources(g *shard.Group, leader shard.NodeID) []shard.NodeID {
 		return 1
 	}
 	slices.SortStableFunc(all, func(a, b shard.NodeID) int { return place(a) - place(b) })
+	c.Health.Rank(all)
 	return all
 }

@@ -118,6 +118,9 @@ type ClusterReport struct {
 	BrokenLinks []BrokenLink `json:"broken_links,omitempty"`
 	Survives    *Survives    `json:"survives,omitempty"` // nil while the cluster is down
 
+	Zones         []ZoneReport `json:"zones,omitempty"`
+	PreferredZone string       `json:"preferred_zone,omitempty"`
+
 	// SpentAbandon is the value of cluster.abandon that the node in From ignores, because its restore or recovery was canceled.
 	SpentAbandon string `json:"spent_abandon,omitempty"`
 

@@ -89,6 +89,7 @@ func Routes(d Deps) []api.Route {
 		a.read("audit", authz.Role(auth.RoleRead), a.audit),
 		a.read("debug", authz.Role(auth.RoleOperate), a.debug),
 		a.post("transfer", authz.Role(auth.RoleOperate), http.StatusOK, a.transfer),
+		a.post("groups/prefer-zone", authz.Role(auth.RoleOperate), http.StatusOK, a.preferZone),
 		a.post("remove", authz.Role(auth.RoleOperate), http.StatusAccepted, a.remove),
 		a.post("upgrade", authz.Role(auth.RoleOperate), http.StatusOK, a.upgrade),
 		a.post("drain", authz.Role(auth.RoleOperate), http.StatusOK, a.drain),
@@ -286,6 +287,7 @@ func (d Deps) Report(ctx context.Context, m *shard.Map, hooks func() []webhooks.
 	answers := a.ask(ctx, m)
 	report := merge(m, a.Self, a.Replicas, answers, a.Frontends(ctx))
 	report.addZones(viewOf(m, answers), a.rules())
+	report.addLeaderZones(m, answers)
 	report.addSlots(m, a.rules(), answers)
 	report.addWebhooks(hooks())
 	report.addLateRequests(answers)

@@ -3,6 +3,7 @@
 package health
 
 import (
+	"cmp"
 	"reflect"
 	"slices"
 	"sync/atomic"
@@ -23,6 +24,8 @@ const (
 	aloneAfter   = 10 * time.Second // the request timeout, so that a front-end's clients do not notice a quick restart of the only node
 )
 
+const sameDistance = 10 * time.Millisecond // smaller differences between round trips may be noise
+
 // Service says how a process treats its clients.
 type Service uint8
 
@@ -40,7 +43,8 @@ type Sample struct {
 	Map   *shard.Map
 	Links map[shard.NodeID]peer.LinkState
 
-	Leads         bool   // this node leads a Raft group
+	Leads         bool // this node leads a Raft group
+	Draining      bool
 	NodeFrames    uint64 // received from other nodes so far
 	ResponseBytes uint64 // sent to other processes so far
 	Log           store.LogStats
@@ -60,6 +64,7 @@ type View struct {
 	nodeFrames               uint64
 	connected                bool // it has reached a quorum since it started
 	speed                    speed
+	refuge                   refuge
 	recovery                 backoff.Damper
 }
 
@@ -68,6 +73,7 @@ type verdict struct {
 	service Service
 	links   map[shard.NodeID]peer.LinkState
 
+	abandons  bool
 	selfTest  bool
 	witnesses []shard.NodeID
 }
@@ -111,11 +117,33 @@ func (v *View) Relayed() (nodes []shard.NodeID) {
 	return nodes
 }
 
-// PeerCutOff reports whether another node says that it rejects clients.
-func (v *View) PeerCutOff(node shard.NodeID) bool {
-	h := v.current.Load().links[node].Health
-	return h != nil && h.CutOff
+// Avoids reports whether a node, which may be this one, says that it should not be chosen for work that another can do.
+func (v *View) Avoids(node shard.NodeID) bool { return v.avoids(v.current.Load(), node) }
+
+func (v *View) avoids(current *verdict, node shard.NodeID) bool {
+	h := current.links[node].Health
+	if node == v.self {
+		h = current.own
+	}
+	return h != nil && h.Avoided()
 }
+
+// Rank sorts nodes of which any could serve a request: those to avoid come last, and near ones before distant ones. Nodes that are equal,
+// such as those on a LAN, keep their order.
+func (v *View) Rank(nodes []shard.NodeID) {
+	current := v.current.Load()
+	cost := func(node shard.NodeID) time.Duration {
+		distance := current.links[node].RoundTrip.Truncate(sameDistance)
+		if v.avoids(current, node) {
+			return time.Hour + distance
+		}
+		return distance
+	}
+	slices.SortStableFunc(nodes, func(a, b shard.NodeID) int { return cmp.Compare(cost(a), cost(b)) })
+}
+
+// Abandons reports whether this node is slow, and should therefore give its leaderships away now.
+func (v *View) Abandons() bool { return v.current.Load().abandons }
 
 // SelfTest reports whether the node should exercise its disk and its links to the witnesses. A node that leads nothing may have no other work
 // by which to measure its speed.
@@ -143,18 +171,20 @@ func (v *View) Update(s Sample) {
 	if v.alone.observe(!member && reached == 0) >= aloneAfter {
 		service = CutOff
 	}
-	own.CutOff = service == CutOff
+	own.CutOff, own.Draining = service == CutOff, s.Draining
+	abandons := false
 	if member {
 		// With a single peer, the fault could as well be that peer's.
 		own.Unheard = v.unheard.observe(reached >= 2 && s.NodeFrames == v.nodeFrames) >= unheardAfter
 		v.nodeFrames = s.NodeFrames
 		v.speed.judge(s, v.self, own)
+		abandons = v.refuge.observe(s, v.self, &v.speed)
 		own.Probation = v.connected && !v.recovery.Observe(!own.Unfit() && v.isolated == 0)
 	}
 	if old := v.Own(); reflect.DeepEqual(own, old) {
 		own = old
 	}
-	v.current.Store(&verdict{own: own, service: service, links: s.Links, selfTest: v.speed.wantsTest(s, v.self), witnesses: witnessesOf(s)})
+	v.current.Store(&verdict{own: own, service: service, links: s.Links, abandons: abandons, selfTest: v.speed.wantsTest(s, v.self), witnesses: witnessesOf(s)})
 }
 
 func (v *View) judgeService(s Sample) Service {

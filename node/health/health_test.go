@@ -1,6 +1,7 @@
 package health
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
@@ -58,5 +59,30 @@ func TestNodeThatNobodyReachesIsUnfit(t *testing.T) {
 	v.Update(s)
 	if v.Own().Unfit() || !v.Own().Probation {
 		t.Errorf("after a ping, the health is %+v", v.Own())
+	}
+}
+
+func TestRank(t *testing.T) {
+	at := func(trip time.Duration, h shard.Health) peer.LinkState {
+		return peer.LinkState{Up: true, RoundTrip: trip, Health: &h}
+	}
+	for name, tc := range map[string]struct {
+		b, c     peer.LinkState
+		draining bool
+		want     string
+	}{
+		"a LAN":               {at(3*ms, shard.Health{}), at(ms, shard.Health{}), false, "[a b c]"},
+		"a distant peer":      {at(80*ms, shard.Health{}), at(15*ms, shard.Health{}), false, "[a c b]"},
+		"a slow peer":         {at(ms, shard.Health{Slow: shard.Network}), at(80*ms, shard.Health{}), false, "[a c b]"},
+		"a draining peer":     {at(ms, shard.Health{Draining: true}), peer.LinkState{Up: true}, false, "[a c b]"},
+		"it drains by itself": {at(ms, shard.Health{}), at(80*ms, shard.Health{}), true, "[b c a]"},
+	} {
+		v, s, nodes := New("a", time.Second), threeNodes(tc.b, tc.c), []shard.NodeID{"a", "b", "c"}
+		s.Draining = tc.draining
+		v.Update(s)
+		v.Rank(nodes)
+		if fmt.Sprint(nodes) != tc.want {
+			t.Errorf("%s: the order is %v, want %s", name, nodes, tc.want)
+		}
 	}
 }

@@ -1,6 +1,7 @@
 package health
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -31,16 +32,12 @@ const (
 	busyReadsMin  = 64 // uncached reads per sample
 )
 
-const (
-	witnesses    = 2 // the links by which a node measures its own network
-	linkDelayMax = 500 * time.Millisecond
-)
+const linkDelayMax = 500 * time.Millisecond
 
 // With fair queuing, pings overtake the large responses that wait for a narrow link. A node that sends those therefore tests itself routinely.
 const (
 	burstBytes   = 32 << 10 // of responses in one sample
 	routineEvery = 10 * time.Second
-	routineFor   = time.Second // enough for a transfer with each witness
 )
 
 // peak is a maximum that loses a tenth with each sample. Unlike a mean, it is similar on a busy and an idle node with the same hardware.
@@ -124,18 +121,22 @@ func (p *speed) busy(s Sample, self shard.NodeID) bool {
 	return p.cores >= busyCoresMin && !anyPeer(s, self, func(h *shard.Health) bool { return float64(h.CPUTenths)/10 > 1.5*p.cores })
 }
 
-// networkDelay returns the delay of the links to the witnesses, as far as all of them have recently been late. Otherwise the fault is at the
-// other end.
+// networkDelay returns the delay of the links to the witnesses, as far as most of them have recently been late. Otherwise the fault is at the
+// other end. A few nodes behind one bad switch thus blame themselves, and the others do not.
 func (p *speed) networkDelay(s Sample) time.Duration {
-	recent := make(map[shard.NodeID]time.Duration, witnesses)
-	latest, least := time.Duration(0), linkDelayMax
+	recent := make(map[shard.NodeID]time.Duration, len(s.Links))
+	var latest time.Duration
 	for _, id := range witnessesOf(s) {
 		delay := min(s.Links[id].Delay, linkDelayMax)
 		recent[id] = max(delay, p.links[id]*19/20) // an idle link has a ping in only every fourth sample
-		latest, least = max(latest, delay), min(least, recent[id])
+		latest = max(latest, delay)
 	}
 	p.links = recent
-	return min(latest, least)
+	if latest == 0 {
+		return 0
+	}
+	sorted := slices.Sorted(maps.Values(recent))
+	return min(latest, sorted[(len(sorted)-1)/2])
 }
 
 // reachesNobody reports whether there are other nodes, and none responds.
@@ -148,14 +149,14 @@ func reachesNobody(s Sample) bool {
 	return len(s.Links) > 0
 }
 
-// witnessesOf returns the first few nodes that respond and are not slow.
+// witnessesOf returns the nodes by which this one measures its own network: all that respond and are not slow.
 func witnessesOf(s Sample) (nodes []shard.NodeID) {
-	for i := 0; i < len(s.Map.Nodes) && len(nodes) < witnesses; i++ {
-		id := s.Map.Nodes[i].ID
-		if l := s.Links[id]; l.Up && (l.Health == nil || !l.Health.IsSlow()) {
+	for id, l := range s.Links {
+		if l.Up && (l.Health == nil || !l.Health.IsSlow()) {
 			nodes = append(nodes, id)
 		}
 	}
+	slices.Sort(nodes)
 	return nodes
 }
 
@@ -166,7 +167,7 @@ func (p *speed) wantsTest(s Sample, self shard.NodeID) bool {
 		p.routineWait = routineEvery
 	}
 	p.responseBytes = s.ResponseBytes
-	routine := p.routineWait > routineEvery-routineFor
+	routine := p.routineWait == routineEvery
 	// Until a suspect is found slow, its peers take the same test. They might be just as slow without knowing it.
 	return routine || p.score > 0 || anyPeer(s, self, func(h *shard.Health) bool { return h.Suspect && !h.IsSlow() })
 }
@@ -174,11 +175,15 @@ func (p *speed) wantsTest(s Sample, self shard.NodeID) bool {
 // anyPeer reports whether the condition holds for a node that responds and shares a Raft group with this one.
 func anyPeer(s Sample, self shard.NodeID, holds func(*shard.Health) bool) bool {
 	for id, l := range s.Links {
-		if l.Health != nil && holds(l.Health) && slices.ContainsFunc(s.Map.Groups, func(g shard.Group) bool { return g.Has(self) && g.Has(id) }) {
+		if l.Health != nil && holds(l.Health) && shareGroup(s.Map, self, id) {
 			return true
 		}
 	}
 	return false
+}
+
+func shareGroup(m *shard.Map, a, b shard.NodeID) bool {
+	return slices.ContainsFunc(m.Groups, func(g shard.Group) bool { return g.Has(a) && g.Has(b) })
 }
 
 // othersAreFaster reports whether one of this node's Raft groups has a quorum of much faster replicas, and none is slow as a whole. The

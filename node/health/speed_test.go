@@ -1,6 +1,7 @@
 package health
 
 import (
+	"math/bits"
 	"testing"
 	"time"
 
@@ -100,6 +101,48 @@ func TestVerdict(t *testing.T) {
 	}
 }
 
+// Some of a node's links are late. It blames itself only if most of them are, whichever nodes those are.
+func TestNetworkVerdictIgnoresNames(t *testing.T) {
+	peers := []shard.NodeID{"b", "c", "d", "e"}
+	for lateLinks := range uint(1) << len(peers) {
+		h := history{View: New("a", time.Second)}
+		h.live(10*time.Second, syncing(0), syncing(0), func(s *Sample, nth int) {
+			for i, id := range peers {
+				s.Links[id] = syncing(0)
+				if lateLinks>>i&1 == 1 {
+					linksLag(200*ms, id)(s, nth)
+				}
+			}
+		})
+		if want := bits.OnesCount(lateLinks) > 2; h.Own().IsSlow() != want {
+			t.Errorf("with the late links %04b, the health is %+v", lateLinks, h.Own())
+		}
+	}
+}
+
+// A node's disk stalls after those of its peers did. It keeps its leaders for a while, unless one peer has been fine.
+func TestSlowNodeWithoutARefuge(t *testing.T) {
+	fast, slow := syncing(0), peer.LinkState{Up: true, Health: &shard.Health{Slow: shard.Disk}}
+	for name, tc := range map[string]struct {
+		b, c          peer.LinkState // before the stall
+		pause, stall  time.Duration
+		wantAbandoned bool
+	}{
+		"one peer was slow":      {slow, fast, 0, 3 * time.Second, true},
+		"both were slow":         {slow, slow, 0, 15 * time.Second, false},
+		"both were, long ago":    {slow, slow, time.Minute, 3 * time.Second, true},
+		"the stall does not end": {slow, slow, 0, 23 * time.Second, true},
+	} {
+		h := history{View: New("a", time.Second)}
+		h.live(time.Second, tc.b, tc.c)
+		h.live(tc.pause, fast, fast)
+		h.live(tc.stall, fast, fast, syncsTake(time.Second))
+		if !h.Own().IsSlow() || h.Abandons() != tc.wantAbandoned {
+			t.Errorf("%s: the health is %+v, and Abandons returns %t", name, h.Own(), h.Abandons())
+		}
+	}
+}
+
 func TestVerdictLastsUntilTheNodeIsFast(t *testing.T) {
 	h, fast, down := history{View: New("a", time.Second)}, syncing(0), peer.LinkState{}
 	for _, step := range []struct {
@@ -135,7 +178,7 @@ func TestPeersOfASuspectTestThemselves(t *testing.T) {
 }
 
 func TestLargeResponsesCauseRoutineTests(t *testing.T) {
-	for bytes, want := range map[uint64]time.Duration{burstBytes - 1: 0, burstBytes: 3 * routineFor} {
+	for bytes, want := range map[uint64]time.Duration{burstBytes - 1: 0, burstBytes: 3 * Every} {
 		v, s, testing := New("a", time.Second), threeNodes(syncing(0), syncing(0)), time.Duration(0)
 		for range 3 * routineEvery / Every {
 			s.ResponseBytes += bytes

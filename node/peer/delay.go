@@ -3,6 +3,7 @@ package peer
 import (
 	"context"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -46,16 +47,24 @@ func (l *link) observeDelay() {
 	l.delay.last.Store(l.delay.current.Swap(0))
 }
 
-// ProbeTransfer exchanges a large message with a node. Its duration shows in [LinkState.Delay], because pings are too small to notice a lack
-// of bandwidth. Only one goroutine may call it.
-func (p *Pool) ProbeTransfer(ctx context.Context, node shard.NodeID) {
-	l := p.link(node)
-	if l == nil {
-		return
-	}
+// ProbeTransfer exchanges a large amount of data with the nodes, in equal shares and at the same time. Its duration shows in
+// [LinkState.Delay], because pings are too small to notice a lack of bandwidth. Only one goroutine may call it.
+func (p *Pool) ProbeTransfer(ctx context.Context, nodes []shard.NodeID) {
 	ctx, cancel := context.WithTimeout(ctx, transferTimeout)
 	defer cancel()
+	var transfers sync.WaitGroup
+	for _, node := range nodes {
+		if l := p.link(node); l != nil {
+			transfers.Go(func() { p.transfer(ctx, l, transferBytes/len(nodes)) })
+		}
+	}
+	transfers.Wait()
+}
+
+// transfer does not count as a use of the link, which may therefore still be closed as idle.
+func (p *Pool) transfer(ctx context.Context, l *link, bytes int) {
+	call := &controlCall{Op: opClock, Cluster: p.deps.Identity.Cluster(), To: l.node, Padding: strings.Repeat(" ", bytes)}
 	l.delay.transferDue.Store(mono.Now() + int64(transferTrips*l.trip.Get()))
-	_, _ = p.control(ctx, node, &controlCall{Op: opClock, Padding: strings.Repeat(" ", transferBytes)}) // the pings notice a broken link
+	_, _ = invoke(p.outgoing(ctx, l.node), l.reader().cc, call) // the pings notice a broken link
 	l.delay.record(mono.Since(l.delay.transferDue.Swap(0)))
 }

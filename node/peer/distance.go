@@ -5,6 +5,7 @@ import (
 
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/rtt"
+	"github.com/chatnode/chatnode/shard"
 )
 
 // This file measures the round-trip time to each node, and widens the streams of a distant front-end.
@@ -19,6 +20,34 @@ const (
 
 // RoundTrip returns the round-trip time to the farthest node that responds. The pool keeps it up to date.
 func (p *Pool) RoundTrip() *rtt.Estimate { return &p.farthest }
+
+// ZoneRoundTrips returns [shard.NodeStatus.RoundTripsMS].
+func (p *Pool) ZoneRoundTrips() map[string]float64 {
+	m := p.topology.Load().m
+	if m == nil {
+		return nil
+	}
+	self, isNode := m.Node(p.deps.Identity.Self)
+	trips := make(map[string]float64)
+	for id, l := range *p.links.Load() {
+		n, known := m.Node(id)
+		if !isNode || !known || !l.calls.up() {
+			continue
+		}
+		ms := float64(l.trip.Get().Microseconds()) / 1000
+		if nearest, measured := trips[n.Zone]; ms > 0 && (!measured || ms < nearest) {
+			trips[n.Zone] = ms
+		}
+	}
+	if isNode {
+		delete(trips, self.Zone)
+	}
+	delete(trips, "")
+	if len(trips) >= shard.MeasuredZonesMax {
+		return nil
+	}
+	return trips
+}
 
 func (p *Pool) updateRoundTrip() {
 	var farthest time.Duration

@@ -12,12 +12,13 @@ const downTicksMax = 12
 
 // LinkState is what a process knows about another node from its link.
 type LinkState struct {
-	Up      bool          // the node responds, possibly through a relay
-	Broken  bool          // the direct route does not work, and that is more than a brief interruption
-	Stopped bool          // the node has closed its connections and refuses new ones, so its process has probably ended
-	Leads   bool          // it is up, and leads a Raft group
-	Delay   time.Duration // by how much its responses were later than its distance explains, in the latest ping interval
-	Health  *shard.Health // as it reports; nil if it is down, or runs release 0.6.0 or earlier
+	Up        bool          // the node responds, possibly through a relay
+	Broken    bool          // the direct route does not work, and that is more than a brief interruption
+	Stopped   bool          // the node has closed its connections and refuses new ones, so its process has probably ended
+	Leads     bool          // it is up, and leads a Raft group
+	RoundTrip time.Duration // 0 while it is down
+	Delay     time.Duration // by how much its responses were later than its distance explains, in the latest ping interval
+	Health    *shard.Health // as it reports; nil if it is down, or runs release 0.6.0 or earlier
 }
 
 // Links returns the state of each node to which this process has a link.
@@ -32,7 +33,10 @@ func (p *Pool) Links() map[shard.NodeID]LinkState {
 
 func (l *link) state() LinkState {
 	if s := l.calls.cur.Load(); s != nil && s.up() {
-		return LinkState{Up: true, Broken: l.broken.Load(), Leads: s.leads.Load(), Delay: time.Duration(l.delay.last.Load()), Health: s.health.Load()}
+		return LinkState{
+			Up: true, Broken: l.broken.Load(), Leads: s.leads.Load(), Health: s.health.Load(),
+			RoundTrip: l.trip.Get(), Delay: time.Duration(l.delay.last.Load()),
+		}
 	}
 	return LinkState{Broken: l.broken.Load() || l.downTicks.Load() > downTicksMax, Stopped: l.route.Load().refused.Load() && !l.fellSilent.Load()}
 }

@@ -1,6 +1,7 @@
 package peer
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"math/rand/v2"
@@ -17,6 +18,7 @@ import (
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/network"
 	"github.com/chatnode/chatnode/node/peer/certs"
+	"github.com/chatnode/chatnode/shard"
 )
 
 // This file chooses the route to each node: direct, or through a tunnel while only that works (ADR 0132).
@@ -162,14 +164,24 @@ func (p *Pool) retryDirect(l *link) {
 	}
 }
 
-// relaysTo returns a few random nodes that this process reaches directly, and that do not report the link's node as unreachable.
+// relaysTo returns a few random nodes that this process reaches directly, and that do not report the link's node as unreachable. It
+// returns slow or draining nodes only if there is no other.
 func (p *Pool) relaysTo(l *link) (relays []*link) {
+	var avoided []*link
 	for _, other := range *p.links.Load() {
-		if other != l && other.route.Load().relay == nil && p.Speaks(other.node, wireTunnel) {
-			if h := other.state().Health; h == nil || !slices.Contains(h.Unreachable, l.node) {
-				relays = append(relays, other)
-			}
+		if other == l || other.route.Load().relay != nil || !p.Speaks(other.node, wireTunnel) {
+			continue
 		}
+		switch h := cmp.Or(other.state().Health, new(shard.Health)); {
+		case slices.Contains(h.Unreachable, l.node):
+		case h.Avoided():
+			avoided = append(avoided, other)
+		default:
+			relays = append(relays, other)
+		}
+	}
+	if len(relays) == 0 {
+		relays = avoided
 	}
 	rand.Shuffle(len(relays), func(i, j int) { relays[i], relays[j] = relays[j], relays[i] })
 	return relays[:min(len(relays), relaysTried)]

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/shard"
 )
@@ -31,8 +32,11 @@ func (c *coordinator) bootstrapPlan() (*datadir.Plan, error) {
 	if !plan.regroups() {
 		m.Balance = plan.From.Balance
 	}
+	if c.level >= fsm.Level9 && slices.Contains(m.Zones(), plan.From.PreferredZone) { // the new cluster may be somewhere else
+		m.PreferredZone = plan.From.PreferredZone
+	}
 	defaultPlacement := len(plan.Nodes) == 1 && slices.Equal(c.slots, shard.Spread(groups))
-	defaultBalancing := len(m.Balance.Reserved) == 0 && !m.MovesPaused
+	defaultBalancing := len(m.Balance.Reserved) == 0 && !m.MovesPaused && m.PreferredZone == ""
 	if defaultPlacement && defaultBalancing {
 		return &bootstrap, nil // like any new cluster, which the release that wrote the data can create too
 	}

@@ -46,6 +46,8 @@ type Origin struct {
 	Balance     shard.Balance
 	MovesPaused bool
 
+	PreferredZone string `json:",omitempty"` // likewise
+
 	Files []FileSizes `json:",omitempty"` // of each group, or one total for all groups; nil means that FileBytes are all small
 }
 
@@ -72,6 +74,7 @@ func (o *Origin) fileSizes(groups int) []FileSizes {
 
 func (o *Origin) follow(m *shard.Map) {
 	o.Slots, o.Balance, o.MovesPaused = m.SlotTable(), m.Balance, m.MovesPaused
+	o.PreferredZone = m.PreferredZone
 }
 
 // sizes returns the space that each Raft group needs in a cluster with the given number of groups.

@@ -133,15 +133,29 @@ func (p *planner) expect(g *shard.Group, keep []shard.NodeID) {
 }
 
 // best returns the running node to add to the set: one in the zone that the set uses least, and among those the one with
-// the fewest replicas. It has room for the group, and is not the node but.
-func (p *planner) best(set []shard.NodeID, g *shard.Group, but shard.NodeID) (best shard.NodeID, ok bool) {
+// the fewest replicas. It has room for the group, and is not the node but. It is slow or draining only if the zones leave no other choice.
+func (p *planner) best(set []shard.NodeID, g *shard.Group, but shard.NodeID) (shard.NodeID, bool) {
+	eligible := func(id shard.NodeID) bool { return id != but && !slices.Contains(set, id) && p.fits(id, g) }
+	id, ok := p.lightest(set, eligible)
+	if !ok || !p.v.Nodes[id].Ending {
+		return id, ok
+	}
+	willing, ok := p.lightest(set, func(id shard.NodeID) bool { return eligible(id) && !p.v.Nodes[id].Ending })
+	if ok && p.zones.neighbors(set, willing) == p.zones.neighbors(set, id) {
+		return willing, true
+	}
+	return id, true
+}
+
+// lightest is [planner.best] among the eligible nodes.
+func (p *planner) lightest(set []shard.NodeID, eligible func(shard.NodeID) bool) (_ shard.NodeID, ok bool) {
 	var least candidate
 	var fewest int
 	for _, zone := range p.candidates() {
 		if ok && fewest == 0 && least.compare(zone[0]) < 0 {
 			continue
 		}
-		at := slices.IndexFunc(zone, func(c candidate) bool { return c.id != but && !slices.Contains(set, c.id) && p.fits(c.id, g) })
+		at := slices.IndexFunc(zone, func(c candidate) bool { return eligible(c.id) })
 		if at < 0 {
 			continue
 		}
@@ -168,7 +182,11 @@ func (p *planner) better(keep []shard.NodeID, g *shard.Group) (shard.NodeID, boo
 	for _, old := range keep {
 		rest := except(keep, old)
 		id, ok := p.best(rest, g, old)
-		if ok && p.zones.neighbors(rest, id) == p.zones.neighbors(rest, old) && p.load[old]-p.load[id] >= 2 && (lighter == "" || p.load[id] < p.load[lighter]) {
+		if !ok || p.v.Nodes[id].Ending {
+			continue
+		}
+		sameSpread := p.zones.neighbors(rest, id) == p.zones.neighbors(rest, old)
+		if sameSpread && p.load[old]-p.load[id] >= 2 && (lighter == "" || p.load[id] < p.load[lighter]) {
 			lighter = id
 		}
 	}

@@ -39,4 +39,6 @@
 //	    rebalancing, so the rebalancing terminates.
 //	L10 A node with a full disk hands over the leadership of every group in which a quorum of voters has
 //	    free space. Rebalancing never makes such a node a leader.
+//	L11 Rebalancing moves leaders into the preferred zone, and never out of it. A node that is slow, draining
+//	    or recently recovered gets none, whatever its zone.
 package placement

@@ -1,18 +1,20 @@
 package placement
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Spread gives the one transfer that makes the leaders most even, if any. It
-// counts conversation groups only; the meta group may be led anywhere.
+// Spread returns the next leadership transfer, if there is one. It first brings leaders into the preferred zone, and then evens them out
+// without taking any from that zone. The meta group may be led anywhere: its leader runs the [Loop], which remembers a zone's failures only if
+// it survives them.
 func Spread(v *View, r Rules) (Step, bool) {
 	p := &planner{v: v, r: r}
 	p.measure()
 	var best Step
-	gain := 1 // a difference of one is even
+	most := gain{evenness: 1} // a difference of one is even
 	for i := 1; i < len(v.Map.Groups); i++ {
 		g := shard.GroupID(i)
 		c, ok := v.Group[g]
@@ -23,13 +25,34 @@ func Spread(v *View, r Rules) (Step, bool) {
 			continue // another leader has other table files, so the copy would start over
 		}
 		for _, to := range c.Voters {
-			d := p.leads[c.Leader] - p.leads[to]
-			if d > gain && !v.Nodes[to].Full && !v.Nodes[to].Health.Probation && slices.Contains(p.active, to) && p.mayLead(to, g, &c) {
-				best, gain = Step{Kind: Transfer, Group: g, Node: to}, d
+			own := gain{preference: btoi(p.preferred(to)) - btoi(p.preferred(c.Leader)), evenness: p.leads[c.Leader] - p.leads[to]}
+			if own.exceeds(most) && p.welcomesLeaders(to) && p.mayLead(to, g, &c) {
+				best, most = Step{Kind: Transfer, Group: g, Node: to}, own
 			}
 		}
 	}
-	return best, gain > 1
+	return best, best.Kind == Transfer
+}
+
+// gain is what a leadership transfer would improve.
+type gain struct {
+	preference int // 1 if it leads into the preferred zone, and -1 if it leads out of it
+	evenness   int // how many more groups the present leader leads than the next
+}
+
+func (a gain) exceeds(b gain) bool {
+	return cmp.Or(a.preference-b.preference, a.evenness-b.evenness) > 0
+}
+
+func (p *planner) preferred(id shard.NodeID) bool {
+	return p.v.Map.PreferredZone != "" && p.zones[id] == p.v.Map.PreferredZone
+}
+
+// welcomesLeaders reports whether a node should get leaderships that could as well stay where they are.
+func (p *planner) welcomesLeaders(id shard.NodeID) bool {
+	n := p.v.Nodes[id]
+	unproven := n.Health.Probation || n.Unsteady && p.preferred(id)
+	return !n.Full && !unproven && slices.Contains(p.active, id)
 }
 
 // replacementLeader chooses the voter that takes over a Raft group from a leader whose disk is full, because such a leader rejects

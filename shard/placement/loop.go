@@ -12,6 +12,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/meta"
+	"github.com/chatnode/chatnode/internal/backoff"
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/shard"
 )
@@ -85,6 +86,7 @@ type Loop struct {
 	seen    map[shard.NodeID]time.Time // when a node answered last
 	leaders map[shard.GroupID]shard.NodeID
 	up      map[shard.NodeID]bool
+	steady  map[shard.NodeID]backoff.Damper
 	changed time.Time // when a leader or the life of a node changed last
 	spread  time.Time // when a leader was moved last
 	turned  time.Time // when the latest round began
@@ -143,7 +145,7 @@ func (l *Loop) turn(ctx context.Context) time.Duration {
 }
 
 func (l *Loop) forget() {
-	l.seen, l.leaders, l.up, l.slots = nil, nil, nil, slotMemory{}
+	l.seen, l.leaders, l.up, l.steady, l.slots = nil, nil, nil, nil, slotMemory{}
 }
 
 // Round looks once and carries out what the plan says. It gives the time to the
@@ -215,7 +217,7 @@ func (l *Loop) look(ctx context.Context, m *shard.Map, now time.Time) *View {
 	wg.Wait()
 	if l.seen == nil {
 		l.seen, l.up, l.leaders = map[shard.NodeID]time.Time{}, map[shard.NodeID]bool{}, map[shard.GroupID]shard.NodeID{}
-		l.changed = now
+		l.changed, l.steady = now, map[shard.NodeID]backoff.Damper{}
 		for i := range m.Nodes {
 			l.seen[m.Nodes[i].ID] = now // a new leader gives everyone the benefit of the doubt
 		}
@@ -235,6 +237,7 @@ func (l *Loop) look(ctx context.Context, m *shard.Map, now time.Time) *View {
 		if l.up[id] != n.Up {
 			l.up[id], l.changed = n.Up, now
 		}
+		n.Unsteady = !l.observe(id, n.Up && !n.Health.Unfit())
 		v.Nodes[id] = n
 	}
 	for i := range m.Groups {
@@ -244,6 +247,19 @@ func (l *Loop) look(ctx context.Context, m *shard.Map, now time.Time) *View {
 		}
 	}
 	return v
+}
+
+// steadyFor is how long a node of the preferred zone must work after a failure before leaders return to it. It doubles with each relapse.
+// All leaders would pause with that zone's next failure, while waiting only costs latency.
+const steadyFor = time.Minute
+
+// observe records whether a node works, and reports whether it has done so for long enough.
+func (l *Loop) observe(id shard.NodeID, works bool) bool {
+	d := l.steady[id]
+	d.Least = steadyFor
+	steady := d.Observe(works)
+	l.steady[id] = d
+	return steady
 }
 
 func (l *Loop) carryOut(ctx context.Context, v *View, s Step) (done bool) {

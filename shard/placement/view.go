@@ -16,11 +16,12 @@ type View struct {
 
 // NodeView is the last known status of a node.
 type NodeView struct {
-	Up      bool
-	Ending  bool                     // the node is running, but gives its leaderships away
-	DownFor time.Duration            // time since the node last responded
-	Runs    map[shard.GroupID]uint64 // the applied index of each replica on the node
-	Fetches []shard.GroupID          // groups whose replica on this node is, or may be, missing attachments
+	Up       bool
+	Ending   bool                     // the node is running, but gives its leaderships away
+	Unsteady bool                     // it has failed recently; only the [Loop] knows this
+	DownFor  time.Duration            // time since the node last responded
+	Runs     map[shard.GroupID]uint64 // the applied index of each replica on the node
+	Fetches  []shard.GroupID          // groups whose replica on this node is, or may be, missing attachments
 
 	Receives  []shard.GroupID // groups whose replica on this node is receiving a snapshot, or waiting for its turn
 	CopiesMax int             // see [shard.NodeStatus]

@@ -67,7 +67,7 @@ var commandGuards = map[string]string{
 		ImportAccount, AddAlias, FollowExport, SetWorkspace,
 		SetEmoji, SetDefault, ResolveCase, MapGroup, EnableChanges, PutWebhook, DeleteWebhook, RotateWebhook, ResumeWebhook, RaiseLevel,
 		Bootstrap, SetNodeState, RemoveNode, SetToken, CreateToken, RevokeToken, AddAuthority, BeginMove, AbortMove, PauseMoves, AddGroups,
-		ReserveGroup, ReleaseGroup, SteerBalance, SetFactorPolicy, ChangeUserGroup`,
+		ReserveGroup, ReleaseGroup, SteerBalance, PreferZone, SetFactorPolicy, ChangeUserGroup`,
 	"only nodes propose it": `
 		Trim, MoveFile, ForgetObject, EraseUser, DropRestriction, Onboarded, Probe, JoinNode, UpdateNode, SetReplicas, AdvanceTrust, SwitchMove, EndMove,
 		Backfill, PushCursor, ForgetRequests, BeginSlots, AdvanceSlots, ImportRows, ActivateSlots, DropRows, TrimChanges, SaveWebhook, Touch, Due, Pushed,

@@ -289,6 +289,7 @@ const groups = `
 	op POST admin/backup/progress {"cluster":"${backup.cluster}","archive":"a","indexes":[1,1],"saved":true,"full":true}
 	op POST admin/upgrade {"level":${backup.level}}
 	op POST admin/transfer {"group":1,"to":"n1"}
+	op POST admin/groups/prefer-zone {"off":true}
 	op POST admin/groups/move {"slot":0,"to":2}
 	op POST admin/groups/pause
 	op POST admin/groups/add {"count":1}

@@ -44,6 +44,7 @@ type Config struct {
 	Level     fsm.Level // the initial feature level; 0 is the latest
 	Sizes     store.Sizes
 
+	Regions    bool // the machines are in three distant regions, which are their zones; see [Machine.Region]
 	Overloaded bool // every process sees no idle CPU time and a long run queue
 
 	// Configure may change the default settings before each start of a process.
@@ -90,6 +91,9 @@ func New(cfg Config) *Cluster {
 		HTTP:  &http.Client{Transport: &http.Transport{DialContext: c.Dial, DisableKeepAlives: true}},
 		Token: launch.Token([]byte(Secret), "operator", "admin"),
 		Nodes: c.runningNodes,
+	}
+	if cfg.Regions {
+		c.separateRegions()
 	}
 	for range cfg.Nodes {
 		c.Nodes = append(c.Nodes, c.AddMachine())

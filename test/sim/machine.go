@@ -160,6 +160,9 @@ func (m *Machine) settings() (node.Config, node.Options) {
 	for _, other := range m.c.Nodes[:min(len(m.c.Nodes), seedPeers)] {
 		how.Peers = append(how.Peers, other.Peer())
 	}
+	if m.c.cfg.Regions {
+		cfg.Zone = m.Region()
+	}
 	if m.c.cfg.Configure != nil {
 		m.c.cfg.Configure(m, &cfg)
 	}

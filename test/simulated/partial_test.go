@@ -1,6 +1,7 @@
 package simulated
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
@@ -34,7 +35,7 @@ type chatting struct {
 
 func simulateChat(t *testing.T, name string, cfg sim.Config, test func(*testing.T, *chatting)) {
 	t.Helper()
-	cfg.Nodes, cfg.Frontends, cfg.Groups = 3, 1, 3
+	cfg.Nodes, cfg.Frontends, cfg.Groups = cmp.Or(cfg.Nodes, 3), 1, cmp.Or(cfg.Groups, 3)
 	t.Run(name, func(t *testing.T) {
 		simulate(t, cfg, func(t *testing.T, base *cluster) {
 			t.Helper()

@@ -5,12 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"net/netip"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/testkit/require"
+	"github.com/chatnode/chatnode/node/frontends"
 	"github.com/chatnode/chatnode/shard/store"
 	"github.com/chatnode/chatnode/test/sim"
 	"github.com/chatnode/chatnode/test/sim/simnet"
@@ -146,4 +148,62 @@ func TestOnlyAFaultyNodeIsSlow(t *testing.T) {
 			}
 		})
 	}
+}
+
+// Two of five nodes are behind a lossy switch. They give up their leaders whatever their names, and no other node is blamed.
+func TestLossyRackLosesItsLeaders(t *testing.T) {
+	require.Extended(t)
+	for _, rack := range [][]int{{0, 1}, {3, 4}, {0, 4}} {
+		simulateChat(t, fmt.Sprint(rack), sim.Config{Nodes: 5, Groups: 5}, func(t *testing.T, c *chatting) {
+			t.Helper()
+			inRack := func(host netip.Addr) bool { return host == c.Nodes[rack[0]].Host || host == c.Nodes[rack[1]].Host }
+			crosses := func(from, to netip.Addr) bool {
+				return sim.IsServer(from) && sim.IsServer(to) && inRack(from) != inRack(to)
+			}
+			c.Net.Impair(simnet.Rule{Loss: 0.15, Match: crosses})
+			c.rounds = c.rounds[2*5:][:5] // those of n3
+			c.chat(verdictWithin, time.Minute)
+			for _, m := range c.Nodes {
+				if slow := strings.Contains(c.log(m), "much slower than its peers"); slow != inRack(m.Host) {
+					t.Errorf("%s is slow: %t", m.ID(), slow)
+				}
+			}
+		})
+	}
+}
+
+// The disks of all nodes stall in turn, as with shared storage. Moving the leaders cannot escape that, so they soon stay where they are.
+func TestDisksStallInTurn(t *testing.T) {
+	require.Extended(t)
+	const groups, stall = 6, 8 * time.Second
+	simulateChat(t, stall.String(), sim.Config{Groups: groups}, func(_ *testing.T, c *chatting) {
+		defer c.limitChurn(3*groups, 1000)()
+		c.rounds = c.rounds[len(c.rounds)-groups:] // those of the front-end
+		for turn := range 18 {
+			heal := c.slowDisk(c.Nodes[turn%3], time.Second)
+			c.chat(stall, 15*time.Second)
+			heal()
+		}
+	})
+}
+
+// An operator drains two of three nodes. Their leaders go to the third instead of back and forth, and discovery offers only that one.
+func TestDrainingNodesAreNotChosen(t *testing.T) {
+	simulate(t, sim.Config{Nodes: 3, Groups: 6}, func(t *testing.T, c *cluster) {
+		mono.Sleep(c.ctx, 15*time.Second) // the leaders spread
+		moving := len(must(c.report(c.Nodes[0])).Groups) - must(c.report(c.Nodes[0])).Nodes[2].Leads
+		c.timeline.reset()
+		c.drain(c.Nodes[0])
+		c.drain(c.Nodes[1])
+		mono.Sleep(c.ctx, 10*time.Second)
+		r := must(c.report(c.Nodes[2]))
+		if changes := strings.Count(c.timeline.of(""), "leading group="); r.Nodes[2].Leads != len(r.Groups) || changes > 2*moving {
+			t.Errorf("after %d leader changes, the nodes are %+v", changes, r.Nodes)
+		}
+		var offered frontends.Answer
+		c.call(c.Nodes[2], "ann", "GET", frontends.Path, nil, &offered)
+		if len(offered.Frontends) != 1 {
+			t.Errorf("discovery offers %+v", offered.Frontends)
+		}
+	})
 }

@@ -97,6 +97,10 @@ type Status struct {
 		Reachable bool
 		Version   string
 	}
+	Zones []struct {
+		Zone  string
+		Leads int
+	}
 	Groups []Group
 	Slots  struct {
 		Done  bool

@@ -14,15 +14,18 @@ type Locator struct {
 	Local  *files.Dir // nil on a front-end
 	Map    func() *shard.Map
 	Up     func(shard.NodeID) bool           // reports whether a node is reachable
+	Rank   func([]shard.NodeID)              // sorts nodes by health and distance
 	Remote func(shard.NodeID) quorum.Replica // returns a handle for another node's directory
 }
 
 // Replicas returns the attachment directories of a Raft group's replicas: the local one first, then reachable
-// nodes, then the rest.
+// nodes by their rank, then the rest.
 func (l Locator) Replicas(g shard.GroupID) []quorum.Replica {
 	var own, up, down []quorum.Replica
 	if row, ok := l.Map().Group(g); ok {
-		for _, id := range row.Replicas {
+		ranked := slices.Clone(row.Replicas)
+		l.Rank(ranked)
+		for _, id := range ranked {
 			switch {
 			case id == l.Self && l.Local != nil:
 				own = append(own, l.Local)

@@ -52,8 +52,9 @@ func (n *Network) Bytes(port uint16) int64 {
 type Rule struct {
 	Match func(from, to netip.Addr) bool
 
-	Drop  bool
-	Delay time.Duration // jitter adds up to half of it
+	Drop     bool
+	Delay    time.Duration // jitter adds up to half of it
+	Distance time.Duration // a delay without jitter
 
 	// Loss is the fraction of writes that wait 200 ms for a retransmission, which may be lost too, and then doubles the timeout. Later writes
 	// to the connection wait behind them.
@@ -124,7 +125,7 @@ func (n *Network) transit(from, to netip.Addr) (delay, recovery time.Duration, o
 		if r.Drop {
 			return 0, 0, false
 		}
-		delay += r.Delay + scale(r.Delay/2, chance)
+		delay += r.Distance + r.Delay + scale(r.Delay/2, chance)
 		for losses, odds := 0, r.Loss; chance < odds && losses < lossesMax; losses, odds = losses+1, odds*r.Loss {
 			recovery += retransmitLeast << losses
 		}

@@ -29,6 +29,7 @@ func Commands(shared *cli.App) []cli.Command {
 		{New: a.drainCommand, Under: "nodes", Was: "drain"},
 		{New: a.removeCommand, Under: "nodes", Was: "remove"},
 		{New: a.transferLeadershipCommand, Under: "groups", Was: "transfer-leadership"},
+		{New: a.preferZoneCommand, Under: "groups"},
 
 		{New: a.joinTokenCommand, Under: "cluster", Was: "join-token"},
 		{New: a.certsCommand, Under: "cluster", Was: "certs"},

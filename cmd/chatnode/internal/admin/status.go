@@ -117,6 +117,7 @@ func (r view) writeStatus(w io.Writer) error {
 	if r.Survives != nil {
 		r.writeLines(w, "  ", []string{r.Survives.String()})
 	}
+	r.writeZones(w)
 	r.writeLines(w, "  hint: ", r.Hints)
 	r.writeCopies(w)
 	writeErasures(w, r.ClusterReport)
