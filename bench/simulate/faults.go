@@ -21,6 +21,7 @@ const (
 	bursts                        // it pauses half of the time; see [plan.burstTime]
 	lasting                       // it belongs to the liveness phase instead of the schedule
 	tableCopies                   // snapshots are sent as table files; see [plan.addCopies]
+	regions                       // the nodes are in three regions; see [plan.addRegions]
 )
 
 // fault is one kind of fault. Those that chatbench chaos has too have the same name there.
@@ -64,6 +65,10 @@ func faults() []fault {
 		{"delay", "delay all packets", 0, delay},
 		{"reset", "reset the connections of one node", 0, onNode(reset)},
 		{"late", "deliver requests to one node after their clients have moved to another", 0, late},
+
+		{"cut-region", "partition one region from the others", regions, cutRegion},
+		{"power-region", "cut the power of all servers in one region", regions | bursts, powerRegion},
+		{"prefer-zone", "change or remove the preferred zone", regions, preferZone},
 
 		{"kill-front", "kill one front-end", frontends, onFront(kill)},
 		{"restart-front", "restart one front-end gracefully", frontends, onFront(restart)},
@@ -117,6 +122,7 @@ func faults() []fault {
 		{"stay-rollout", "the same, but kill the other once the first passes its readiness probe", lasting, onNode(stayRollout)},
 		{"stay-down", "kill a node, and do not restart it", lasting, onLeader(stayDown)},
 		{"stay-silent", "let a node hang without closing its connections", lasting, onLeader(staySilent)},
+		{"stay-region", "move the leaders to a region, and permanently cut off that one or another", lasting | regions, stayWithoutRegion},
 		{"glitches", "combine brief faults between servers with one message per client, which must arrive without another", lasting, glitches},
 	}
 }

@@ -16,7 +16,7 @@ import (
 )
 
 const (
-	nodesMax  = 5
+	nodesMax  = 6
 	askMax    = 4 * time.Second // for a request of the operator, which other faults may block
 	repairMax = 3 * time.Minute // after the end of the schedule
 )

@@ -29,6 +29,7 @@ type plan struct {
 
 	nodes, frontends, groups int
 	zones, tls               bool
+	regions                  bool // the zones are far apart, and one is preferred
 	logStore                 string
 	level                    fsm.Level
 	listIndexNodes           int             // the setting list_index.nodes
@@ -69,7 +70,7 @@ func newPlan(seed uint64, only []fault, listIndex bool) plan {
 		zones: rnd.IntN(2) == 0, tls: seed%10 == 9, logStore: "segment", level: pick(rnd, fsm.Level5, fsm.LevelMax, fsm.LevelMax),
 		electionTimeouts: []time.Duration{time.Second},
 		features:         subset(rnd, workload.Features(), pick(rnd, 0.2, 0.4)),
-		faults:           subset(rnd, slices.DeleteFunc(faults(), func(f fault) bool { return f.needs&tableCopies != 0 }), pick(rnd, 0.15, 0.3, 0.6)),
+		faults:           subset(rnd, slices.DeleteFunc(faults(), func(f fault) bool { return f.needs&(tableCopies|regions) != 0 }), pick(rnd, 0.15, 0.3, 0.6)),
 		duration:         60 * time.Second, gap: pick(rnd, 150*time.Millisecond, 250*time.Millisecond, 600*time.Millisecond),
 		beyondModel: seed%4 == 0,
 	}
@@ -107,6 +108,7 @@ func newPlan(seed uint64, only []fault, listIndex bool) plan {
 		p.addListIndex(len(only) == 0)
 	}
 	p.addCopies(len(only) == 0)
+	p.addRegions(len(only) == 0)
 	p.features = slices.DeleteFunc(p.features, func(f workload.Feature) bool { return f.Level() > int(p.level) })
 	p.addSizesAndServices()
 	return p
@@ -195,17 +197,17 @@ func (p *plan) needs(n needs) bool {
 }
 
 func (p *plan) String() string {
-	return fmt.Sprintf("seed %d: %d nodes, %d front-ends, %d Raft groups, level %d, %s log, zones %t, TLS %t, list index from %d nodes, "+
+	return fmt.Sprintf("seed %d: %d nodes, %d front-ends, %d Raft groups, level %d, %s log, zones %t, regions %t, TLS %t, list index from %d nodes, "+
 		"election timeouts %v, features %v, faults %v, then %v and %v, sizes %+v, webhooks %t, full backups every %v",
-		p.seed, p.nodes, p.frontends, p.groups, p.level, p.logStore, p.zones, p.tls, p.listIndexNodes, p.electionTimeouts, p.features, p.faults,
-		p.duringPurge, p.lasting, p.sizes, p.webhooks, p.fullBackupEvery)
+		p.seed, p.nodes, p.frontends, p.groups, p.level, p.logStore, p.zones, p.regions, p.tls, p.listIndexNodes, p.electionTimeouts,
+		p.features, p.faults, p.duringPurge, p.lasting, p.sizes, p.webhooks, p.fullBackupEvery)
 }
 
 func (p *plan) zone(m *sim.Machine) string {
 	if !p.zones {
 		return ""
 	}
-	return string(rune('a' + m.Index%3))
+	return m.Region()
 }
 
 func (p *plan) configure(m *sim.Machine, cfg *node.Config) {

@@ -165,13 +165,16 @@ func simulate(ctx context.Context, p plan, timeline io.Writer, level slog.Level)
 	r := &run{plan: p, result: result{Injected: map[string]int{}}, exclusive: map[*injection]needs{}, terms: map[shard.GroupID]uint64{}}
 	r.cluster = sim.New(sim.Config{
 		Seed: p.seed, Nodes: p.nodes, Frontends: p.frontends, Groups: p.groups, Level: p.level, Configure: p.configure, Timeline: timeline, LogLevel: level,
-		Sizes: p.sizes,
+		Sizes: p.sizes, Regions: p.regions,
 	})
 	r.acknowledged = make(chan struct{})
 	began := time.Now()
 	r.cluster.Note("PLAN", "%s", &p)
 	if err := r.cluster.Start(ctx); err != nil {
 		r.violate(ruleSetup, "%v", err)
+		return r
+	}
+	if p.regions && !r.require(ruleSetup, r.cluster.PreferZone(ctx, launch.Region(0))) {
 		return r
 	}
 	r.startSupervisors(ctx)
