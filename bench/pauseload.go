@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/chatnode/chatnode/bench/target"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/internal/mono"
@@ -18,6 +19,7 @@ const settledAfter = 10 * time.Second
 // clients, because an unacknowledged message makes a client fail over sooner.
 type pauseLoad struct {
 	convs      []chat.ConvID
+	servers    []*target.Node // nil for all
 	errors     *tally
 	clients    map[string][]*client.Client // by activity, then by first server
 	begin      time.Time
@@ -40,8 +42,11 @@ type operation struct {
 func (l *pauseLoad) open(ctx context.Context, r *Run, interval time.Duration) error {
 	l.clients, l.pending, l.completed = make(map[string][]*client.Client), make(map[operation]bool), make(map[operation]time.Duration)
 	l.begin = time.Now()
+	if l.servers == nil {
+		l.servers = slices.Concat(r.Target.Nodes, r.Target.Frontends)
+	}
 	var urls []string
-	for _, n := range slices.Concat(r.Target.Nodes, r.Target.Frontends) {
+	for _, n := range l.servers {
 		urls = append(urls, n.URL)
 	}
 	cfg := client.DefaultConfig()

@@ -63,6 +63,7 @@ var glossary = []struct{ workload, name, title, meaning string }{
 	{"presence", "offline", "", "The delay until a watcher sees a user go offline, beyond the intended 10 seconds."},
 	{"presence", "answer", "", "The time until a watcher has the initial presence states."},
 
+	{"regions", "send", "Acknowledgement", "The time until a client next to the region's node learns that its message is stored."},
 	{"search", "search", "", "The time to find the latest matches of a query."},
 	{"search", "against", "", "The time of the same search with the other binary."},
 	{"changes", "commit_to_consumer", "", "The time from the leader's proposal of an entry until a consumer of the change stream has it."},

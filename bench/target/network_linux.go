@@ -8,6 +8,7 @@ import (
 
 	"github.com/chatnode/chatnode/internal/testkit/fault"
 	"github.com/chatnode/chatnode/internal/testkit/fault/netlab"
+	"github.com/chatnode/chatnode/internal/testkit/launch"
 )
 
 // network is the hosts of a spawned cluster whose network is to be broken: one
@@ -46,3 +47,27 @@ func (n *network) drop(from, to int) error { return n.lab.CutOneWay(n.nodes[to],
 
 func (n *network) heal() error  { return n.lab.Heal() }
 func (n *network) close() error { return n.lab.Close() }
+
+// separateRegions delays the packets between the servers of different regions. The load's host is near all of them.
+func (n *network) separateRegions() error {
+	if lacks := fault.Need(fault.Delays); lacks != "" {
+		return fmt.Errorf("regions require %s", lacks)
+	}
+	for place, host := range n.nodes {
+		for _, link := range launch.RegionLinks() {
+			var distant []*netlab.Host
+			for other, from := range n.nodes {
+				if link.Joins(launch.Region(place), launch.Region(other)) {
+					distant = append(distant, from)
+				}
+			}
+			if len(distant) == 0 {
+				continue
+			}
+			if err := host.Distance(link.RoundTrip/2, distant...); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}

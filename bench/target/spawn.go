@@ -27,6 +27,7 @@ type Config struct {
 	Args     []string // more flags for every node
 	Debug    bool     // open the port for profiles
 	Network  bool     // each node on a host of its own, so that the network can be cut; needs root
+	Regions  bool     // like Network, with the distances and zones of [launch.Regions]; the first region is preferred
 	Push     bool     // let the nodes send push notifications to a receiver on loopback; see [Target.PushTLS]
 
 	Frontends int  // all clients connect to these; with 0 to the nodes
@@ -98,10 +99,8 @@ func (t *Target) prepare() (err error) {
 	if t.keys, err = launch.NewKeys(t.Dir); err != nil {
 		return err
 	}
-	if t.spawned.Network {
-		if t.network, err = newNetwork(t.spawned.Nodes + t.spawned.Frontends); err != nil {
-			return err
-		}
+	if err := t.prepareNetwork(); err != nil {
+		return err
 	}
 	if t.spawned.Push {
 		if t.PushTLS, err = newPushCertificate(t.pushCertificateFile()); err != nil {
@@ -129,6 +128,20 @@ func (t *Target) prepare() (err error) {
 	return nil
 }
 
+func (t *Target) prepareNetwork() (err error) {
+	hosts := t.spawned.Nodes + t.spawned.Frontends
+	switch {
+	case t.spawned.Regions:
+		if t.network, err = newNetwork(hosts + 1); err != nil { // one host is for a node that joins
+			return err
+		}
+		return t.network.separateRegions()
+	case t.spawned.Network:
+		t.network, err = newNetwork(hosts)
+	}
+	return err
+}
+
 // newServer prepares the process and the addresses of a node or front-end on the host at a place.
 func (t *Target) newServer(id string, place int) (*Node, error) {
 	p := &launch.Process{Name: id, Path: t.binary, Log: filepath.Join(t.Dir, id+".log")}
@@ -147,6 +160,9 @@ func (t *Target) newServer(id string, place int) (*Node, error) {
 	n := &Node{ID: id, URL: "http://" + addrs[0], process: p, place: place, client: addrs[0], peer: addrs[1]}
 	if t.network != nil {
 		p.Args = append(p.Args, "--insecure") // nobody else is on that network
+	}
+	if t.spawned.Regions {
+		p.Args = append(p.Args, "--zone", n.Region())
 	}
 	if t.spawned.Debug {
 		n.Debug = addrs[2]
@@ -196,6 +212,9 @@ func (t *Target) boot(ctx context.Context) error {
 	}
 	if err := t.startFrontends(ctx); err != nil {
 		return err
+	}
+	if t.spawned.Regions {
+		return t.prefer(ctx, launch.Region(0))
 	}
 	t.WaitSpread(ctx)
 	return nil

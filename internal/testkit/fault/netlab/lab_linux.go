@@ -26,9 +26,10 @@ type Host struct {
 	Addr netip.Addr
 	file *os.File // the namespace
 
-	mu     sync.Mutex
-	delays *delays // nil without a delay
-	queue  uint16  // of the next delay
+	mu        sync.Mutex
+	delays    *delays // nil without a delay
+	distances []*delays
+	queue     uint16 // of the next delay
 }
 
 // New makes a lab of n hosts. The prefix names its namespaces and must be unique
@@ -112,6 +113,9 @@ func (l *Lab) Close() error {
 	var errs []error
 	for _, h := range l.hosts {
 		h.stopDelay()
+		for _, d := range h.distances {
+			d.close()
+		}
 		if h.file != nil {
 			errs = append(errs, h.file.Close())
 		}
