@@ -1,6 +1,7 @@
 package simulated
 
 import (
+	"context"
 	"fmt"
 	"math/rand/v2"
 	"net/http"
@@ -15,6 +16,8 @@ import (
 	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/node"
 	"github.com/chatnode/chatnode/node/admin"
+	"github.com/chatnode/chatnode/node/rebuild"
+	"github.com/chatnode/chatnode/service/backup"
 	"github.com/chatnode/chatnode/test/sim"
 	"github.com/chatnode/chatnode/test/sim/simnet"
 )
@@ -242,5 +245,28 @@ func TestMistakesWithThePreferredZone(t *testing.T) {
 		c.wantHint(c.Nodes[0], "the preferred zone a has no node")
 		check(t, c.PreferZone(c.ctx, ""))
 		c.until("the preference has ended", func() error { return contains(fmt.Sprintf("%q", must(c.report(c.Nodes[0])).PreferredZone), `""`) })
+	})
+}
+
+// A cluster is restored into its own zone, and into another. Only the first keeps the preference.
+func TestRestoreKeepsThePreferredZone(t *testing.T) {
+	zone := "a"
+	simulate(t, sim.Config{Nodes: 1, Groups: 1, Configure: func(_ *sim.Machine, cfg *node.Config) { cfg.Zone = zone }}, func(t *testing.T, c *cluster) {
+		c.prefer("a")
+		dest := t.TempDir()
+		backups := must(backup.Open(dest, backup.Options{FullEvery: time.Hour, Note: func(string) {}}))
+		defer backups.Close()
+		must(backups.Increment(c.ctx, &sim.BackupSource{Cluster: c.Cluster}, func(*backup.Full) {}))
+		c.stop(c.Nodes[0])
+		for restoredIn, want := range map[string]string{"a": "a", "b": ""} {
+			zone = restoredIn
+			verify := func(_ context.Context, m *sim.Machine) error {
+				if got := must(c.report(m)).PreferredZone; got != want {
+					t.Errorf("in the zone %s, the restored cluster prefers %q", restoredIn, got)
+				}
+				return nil
+			}
+			must(c.Restore(c.ctx, sim.Restoration{Spec: rebuild.Spec{Dest: dest}, Nodes: []*sim.Machine{c.AddMachine()}, Verify: verify}))
+		}
 	})
 }
