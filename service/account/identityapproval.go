@@ -66,8 +66,8 @@ func (s *Provisioning) AccountForSignIn(ctx context.Context, who Arrival) (chat.
 	case err != nil:
 		return "", err
 	case !waiting.Exists:
-		if err := s.missOther(ctx, who); err != nil {
-			return "", err
+		if err := s.missOther(ctx, who); err != nil { // only an explanation is lost
+			s.deps.Log.WarnContext(ctx, "failed to check whether an account awaits a new user's address", "identity", who.Identity, "err", err)
 		}
 	case !who.Verified:
 		return who.Identity, s.missUnverified(ctx, &waiting.Account, who.Identity)

@@ -247,7 +247,7 @@ func (s *Provisioning) disableDuplicate(ctx context.Context, identity chat.UserI
 	return nil
 }
 
-// unlink undoes [Provisioning.link]. The account changes last, because only its row names the identity for a repetition.
+// unlink undoes [Provisioning.link]. The account changes after the identity, because only its row names that for a repetition.
 func (s *Provisioning) unlink(ctx context.Context, a *user.Account) error {
 	identity := a.Linked.Identity
 	if err := s.releaseSuppliedAddress(ctx, a); err != nil {
@@ -273,7 +273,12 @@ func (s *Provisioning) unlink(ctx context.Context, a *user.Account) error {
 	if wouldReadmit := former == stillActive && a.Flags&user.Disabled != 0; wouldReadmit || a.Linked.Former == "" {
 		return nil
 	}
-	return s.moveRecord(ctx, a.Linked.Former, a.User, a.User) // applies what the former provider has changed since the move
+	err = s.moveRecord(ctx, a.Linked.Former, a.User, a.User) // applies what the former provider has changed since the move
+	if err != nil && former == deactivatedSince {
+		const text = "the move was undone, but the former provider's deactivation was not applied: run chatnode user disable "
+		return chat.E(opLink, chat.CodeOf(err), text+string(a.User), err)
+	}
+	return err
 }
 
 // releaseSuppliedAddress frees an address that a linked account has only from its identity, so that the identity's own account can have it.
