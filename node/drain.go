@@ -48,11 +48,11 @@ func (n *Node) giveLeadershipsAway(ctx context.Context) {
 			return
 		case <-n.drains:
 		}
-		for n.declinesLeadership() || n.health.Own().Unfit() {
+		for n.shedsLeadership() || n.health.Own().Unfit() {
 			switch slow := n.health.Own().Slow; {
 			case slow == "":
 				n.host.HandOver(ctx)
-			case n.health.Abandons(), n.declinesLeadership():
+			case n.health.Abandons(), n.shedsLeadership():
 				n.host.Abandon(slow == shard.Network)
 			}
 			if !mono.Sleep(ctx, time.Second) {
@@ -62,9 +62,9 @@ func (n *Node) giveLeadershipsAway(ctx context.Context) {
 	}
 }
 
-// declinesLeadership reports whether the node is draining, or its system clock is far off. Leaders call webhooks, push services and S3, and
+// shedsLeadership reports whether the node is draining, or its system clock is far off. Leaders call webhooks, push services and S3, and
 // libraries check and sign those requests with the system clock.
-func (n *Node) declinesLeadership() bool {
+func (n *Node) shedsLeadership() bool {
 	return n.draining.Load() || n.clock.Status().Outvoted && !sabotage.OwnClock()
 }
 

@@ -77,13 +77,20 @@ func (n *base) sendsAway() error {
 	return errGoElsewhere
 }
 
-// offered reports whether discovery lists a store node. A process that has lost the cluster offers the nodes that it cannot reach.
+// offered reports whether discovery lists a store node. It lists a slow one only if no other accepts clients.
 func (n *base) offered(s shard.Node) bool {
+	isBetter := func(other shard.Node) bool { return n.acceptsClients(other) && !n.health.Of(other.ID).IsSlow() }
+	return n.acceptsClients(s) && (isBetter(s) || !slices.ContainsFunc(n.view.Map().Nodes, isBetter))
+}
+
+// acceptsClients reports whether a store node may do so. A process that has lost the cluster assumes that of the nodes that it cannot reach.
+func (n *base) acceptsClients(s shard.Node) bool {
+	h := n.health.Of(s.ID)
 	if s.ID == n.self {
-		return !n.health.Avoids(s.ID) && !n.draining.Load()
+		return !h.CutOff && !n.draining.Load()
 	}
-	serving := n.sendsAway() == nil
-	return s.State == shard.Active && n.pool.Up(s.ID) == serving && !n.health.Avoids(s.ID)
+	serving, refuses := n.sendsAway() == nil, h.CutOff || h.Draining
+	return s.State == shard.Active && n.pool.Up(s.ID) == serving && !refuses
 }
 
 func (n *Node) sampleHealth(s *health.Sample) {

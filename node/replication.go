@@ -179,7 +179,7 @@ func (n *Node) openHost(listener net.Listener) error {
 	}
 	var err error
 	n.host, err = raftgroup.Open(cfg, raftgroup.Deps{
-		Clock: n.clock, Declines: n.declinesLeadership,
+		Clock: n.clock, Avoided: func(id shard.NodeID) bool { return n.health.Of(id).Avoided() },
 		Cluster: n.cluster, NodeID: n.self, Logs: n.stores.Logs, State: n.stores.State, Machine: n.machine,
 		Listener: listener, Dial: n.certs.Dialer(peer.ALPNRaft), Addresses: n.agent.Address, Placed: n.agent.Placed, VerifyPeer: n.certs.Guard().Verify,
 		Gate: n.admission.Gate, Watermarks: n.dir, Reserve: n.reserve, Fatal: n.fatal, Logger: n.log, Metrics: n.metrics.Raft(n.cpu.Proposed), Tracer: n.tracer,

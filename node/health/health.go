@@ -117,15 +117,17 @@ func (v *View) Relayed() (nodes []shard.NodeID) {
 	return nodes
 }
 
-// Avoids reports whether a node, which may be this one, says that it should not be chosen for work that another can do.
-func (v *View) Avoids(node shard.NodeID) bool { return v.avoids(v.current.Load(), node) }
+// Of returns the health that a node, which may be this one, reports. It is zero if nothing is known.
+func (v *View) Of(node shard.NodeID) shard.Health { return v.current.Load().healthOf(node, v.self) }
 
-func (v *View) avoids(current *verdict, node shard.NodeID) bool {
-	h := current.links[node].Health
-	if node == v.self {
-		h = current.own
+func (c *verdict) healthOf(node, self shard.NodeID) shard.Health {
+	if node == self {
+		return *c.own
 	}
-	return h != nil && h.Avoided()
+	if h := c.links[node].Health; h != nil {
+		return *h
+	}
+	return shard.Health{}
 }
 
 // Rank sorts nodes of which any could serve a request: those to avoid come last, and near ones before distant ones. Nodes that are equal,
@@ -134,7 +136,9 @@ func (v *View) Rank(nodes []shard.NodeID) {
 	current := v.current.Load()
 	cost := func(node shard.NodeID) time.Duration {
 		distance := current.links[node].RoundTrip.Truncate(sameDistance)
-		if v.avoids(current, node) {
+		h := current.healthOf(node, v.self)
+		h.Draining = h.Draining && node != v.self // this node does the work in any case
+		if h.Avoided() {
 			return time.Hour + distance
 		}
 		return distance
@@ -184,7 +188,9 @@ func (v *View) Update(s Sample) {
 	if old := v.Own(); reflect.DeepEqual(own, old) {
 		own = old
 	}
-	v.current.Store(&verdict{own: own, service: service, links: s.Links, abandons: abandons, selfTest: v.speed.wantsTest(s, v.self), witnesses: witnessesOf(s)})
+	v.current.Store(&verdict{
+		own: own, service: service, links: s.Links, abandons: abandons, selfTest: v.speed.wantsTest(s, v.self), witnesses: witnessesOf(s, v.self),
+	})
 }
 
 func (v *View) judgeService(s Sample) Service {

@@ -75,7 +75,7 @@ func TestRank(t *testing.T) {
 		"a distant peer":      {at(80*ms, shard.Health{}), at(15*ms, shard.Health{}), false, "[a c b]"},
 		"a slow peer":         {at(ms, shard.Health{Slow: shard.Network}), at(80*ms, shard.Health{}), false, "[a c b]"},
 		"a draining peer":     {at(ms, shard.Health{Draining: true}), peer.LinkState{Up: true}, false, "[a c b]"},
-		"it drains by itself": {at(ms, shard.Health{}), at(80*ms, shard.Health{}), true, "[b c a]"},
+		"it drains by itself": {at(ms, shard.Health{}), at(80*ms, shard.Health{}), true, "[a b c]"},
 	} {
 		v, s, nodes := New("a", time.Second), threeNodes(tc.b, tc.c), []shard.NodeID{"a", "b", "c"}
 		s.Draining = tc.draining

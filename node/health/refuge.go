@@ -17,7 +17,7 @@ const (
 // refuge decides whether a slow node's leaders would be better off elsewhere.
 type refuge struct {
 	slowAgo map[shard.NodeID]time.Duration // the peers that were slow within slowRemembered
-	acute   streak                         // this node is slow, and not merely waiting for its verdict to end
+	acute   time.Duration                  // of the present verdict, without the time in which the node was recovering
 }
 
 // observe reports whether the node should abandon its leaders now.
@@ -35,9 +35,15 @@ func (r *refuge) observe(s Sample, self shard.NodeID, p *speed) bool {
 			r.slowAgo[id] = 0
 		}
 	}
-	acute := r.acute.observe(p.slow != "" && p.score >= scoreMax-latePoints)
-	if p.slow == "" || acute >= withoutRefuge {
-		return p.slow != ""
+	if p.slow == "" {
+		r.acute = 0
+		return false
+	}
+	if p.score >= scoreMax-latePoints {
+		r.acute += Every
+	}
+	if r.acute >= withoutRefuge {
+		return true
 	}
 	for id := range s.Links {
 		if _, wasSlow := r.slowAgo[id]; !wasSlow && shareGroup(s.Map, self, id) {

@@ -2,6 +2,7 @@ package health
 
 import (
 	"maps"
+	"math/rand/v2"
 	"slices"
 	"time"
 
@@ -32,7 +33,10 @@ const (
 	busyReadsMin  = 64 // uncached reads per sample
 )
 
-const linkDelayMax = 500 * time.Millisecond
+const (
+	witnessesMax = 31 // enough that a sample of a large cluster shows whether most links are late
+	linkDelayMax = 500 * time.Millisecond
+)
 
 // With fair queuing, pings overtake the large responses that wait for a narrow link. A node that sends those therefore tests itself routinely.
 const (
@@ -102,7 +106,7 @@ func (p *speed) longestWait(s Sample, self shard.NodeID) (_ shard.Resource, dela
 		sync = max(sync, (s.Log.SyncTime-p.log.SyncTime)/time.Duration(ended))
 	}
 	p.log = s.Log
-	disk, network := max(sync, s.Reads.Slowest), p.networkDelay(s)
+	disk, network := max(sync, s.Reads.Slowest), p.networkDelay(s, self)
 	delay = max(s.CPUWait, disk, network)
 
 	cpuWait := p.cpuWait.observe(min(s.CPUWait, time.Second)) // the other waits include it
@@ -123,10 +127,10 @@ func (p *speed) busy(s Sample, self shard.NodeID) bool {
 
 // networkDelay returns the delay of the links to the witnesses, as far as most of them have recently been late. Otherwise the fault is at the
 // other end. A few nodes behind one bad switch thus blame themselves, and the others do not.
-func (p *speed) networkDelay(s Sample) time.Duration {
+func (p *speed) networkDelay(s Sample, self shard.NodeID) time.Duration {
 	recent := make(map[shard.NodeID]time.Duration, len(s.Links))
 	var latest time.Duration
-	for _, id := range witnessesOf(s) {
+	for _, id := range witnessesOf(s, self) {
 		delay := min(s.Links[id].Delay, linkDelayMax)
 		recent[id] = max(delay, p.links[id]*19/20) // an idle link has a ping in only every fourth sample
 		latest = max(latest, delay)
@@ -149,15 +153,20 @@ func reachesNobody(s Sample) bool {
 	return len(s.Links) > 0
 }
 
-// witnessesOf returns the nodes by which this one measures its own network: all that respond and are not slow.
-func witnessesOf(s Sample) (nodes []shard.NodeID) {
+// witnessesOf returns the nodes by which this one measures its own network: those that respond and are not slow, or a sample of them.
+func witnessesOf(s Sample, self shard.NodeID) (nodes []shard.NodeID) {
 	for id, l := range s.Links {
 		if l.Up && (l.Health == nil || !l.Health.IsSlow()) {
 			nodes = append(nodes, id)
 		}
 	}
 	slices.Sort(nodes)
-	return nodes
+	if len(nodes) <= witnessesMax {
+		return nodes
+	}
+	shuffle := rand.New(rand.NewPCG(uint64(shard.SlotOf(string(self))), 0)) // the same for each sample, and unrelated to racks
+	shuffle.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })
+	return nodes[:witnessesMax]
 }
 
 // wantsTest reports whether the node should test itself.

@@ -2,6 +2,8 @@ package health
 
 import (
 	"math/bits"
+	"slices"
+	"strconv"
 	"testing"
 	"time"
 
@@ -140,6 +142,30 @@ func TestSlowNodeWithoutARefuge(t *testing.T) {
 		if !h.Own().IsSlow() || h.Abandons() != tc.wantAbandoned {
 			t.Errorf("%s: the health is %+v, and Abandons returns %t", name, h.Own(), h.Abandons())
 		}
+	}
+}
+
+// The stalls of a node without a refuge have short pauses, which must not restart its patience.
+func TestIntermittentStallsEndThePatience(t *testing.T) {
+	fast, slow := syncing(0), peer.LinkState{Up: true, Health: &shard.Health{Slow: shard.Disk}}
+	h := history{View: New("a", time.Second)}
+	h.live(time.Second, slow, slow)
+	for range 6 {
+		h.live(3*time.Second, fast, fast, syncsTake(time.Second))
+		h.live(2*time.Second, fast, fast)
+	}
+	if !h.Abandons() {
+		t.Errorf("the node keeps its leaders, with the health %+v", h.Own())
+	}
+}
+
+func TestWitnessesOfALargeCluster(t *testing.T) {
+	s := Sample{Links: make(map[shard.NodeID]peer.LinkState)}
+	for i := range 1000 {
+		s.Links[shard.NodeID(strconv.Itoa(i))] = syncing(0)
+	}
+	if own := witnessesOf(s, "a"); len(own) != witnessesMax || !slices.Equal(own, witnessesOf(s, "a")) || slices.Equal(own, witnessesOf(s, "b")) {
+		t.Errorf("the witnesses are %v, want a stable sample that differs between nodes", own)
 	}
 }
 

@@ -48,14 +48,21 @@ func (l *link) observeDelay() {
 }
 
 // ProbeTransfer exchanges a large amount of data with the nodes, in equal shares and at the same time. Its duration shows in
-// [LinkState.Delay], because pings are too small to notice a lack of bandwidth. Only one goroutine may call it.
+// [LinkState.Delay], because pings are too small to notice a lack of bandwidth. It ends when most nodes have responded, so that one
+// bad link does not hold up the test. Only one goroutine may call it.
 func (p *Pool) ProbeTransfer(ctx context.Context, nodes []shard.NodeID) {
 	ctx, cancel := context.WithTimeout(ctx, transferTimeout)
 	defer cancel()
 	var transfers sync.WaitGroup
+	var ended atomic.Int64
 	for _, node := range nodes {
 		if l := p.link(node); l != nil {
-			transfers.Go(func() { p.transfer(ctx, l, transferBytes/len(nodes)) })
+			transfers.Go(func() {
+				p.transfer(ctx, l, transferBytes/len(nodes))
+				if ended.Add(1) > int64(len(nodes)/2) {
+					cancel()
+				}
+			})
 		}
 	}
 	transfers.Wait()

@@ -104,7 +104,7 @@ type Deps struct {
 	Watermarks Watermarks                                 // nil: none are kept
 	Reserve    *store.Reserve                             // where writes wait for space; may be nil
 	Fatal      func(error)                                // the node has to end; called at most once
-	Declines   func() bool                                // whether the node wants no leadership that another can take; nil: never
+	Avoided    func(shard.NodeID) bool                    // whether a peer is slow or draining; nil: none is
 	Logger     *slog.Logger
 	Metrics    Metrics
 	Tracer     *trace.Tracer      // nil for none

@@ -63,7 +63,7 @@ func (g *group) leaderDied(id shard.NodeID) {
 	if rank < 0 {
 		return
 	}
-	if g.host.declines() {
+	if g.host.avoidsLeading() {
 		rank += len(voters(r)) - 1 // behind all others
 	}
 	// An election is four synced writes in a row; a slow disk makes the turns longer.

@@ -208,7 +208,7 @@ func (g *group) launch() error {
 		PreVoteRefused: g.preVoteRefused,
 		Polled:         g.paceElection,
 		Campaigning:    g.campaigning,
-		Retired:        g.host.declines,
+		Retired:        g.host.avoidsLeading,
 		Abstains:       g.abstains,
 		Wanted:         g.wants,
 		Stranger:       g.stranger,

@@ -28,12 +28,6 @@ func (h *Host) SetUnfit(unfit bool) { h.unfit.Store(unfit) }
 
 func (h *Host) avoidsLeading() bool { return h.retired.Load() || h.unfit.Load() }
 
-// declines reports whether the host refuses leadership transfers, and stands last after a crash. A node that merely would rather not lead
-// does not abstain, because that could lengthen the failover.
-func (h *Host) declines() bool {
-	return h.avoidsLeading() || h.deps.Declines != nil && h.deps.Declines()
-}
-
 // abstains reports whether a replica on a node that avoids leading (see [Host.Retire]) is still waiting for another
 // replica to be elected. The wait is limited, because this replica may be the only one with a complete log.
 func (g *group) abstains() bool {

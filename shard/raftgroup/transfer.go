@@ -38,7 +38,7 @@ func (h *Host) TransferLeadership(ctx context.Context, g shard.GroupID, to shard
 			return nil // it leads
 		case to == "":
 			if target = gr.successor(r, declined); target == "" {
-				return chat.E("transfer leadership", chat.Unavailable, "no other voter of the Raft group is reachable", last)
+				return chat.E("transfer leadership", chat.Unavailable, "no other voter of the Raft group is reachable and willing to lead", last)
 			}
 		case !slices.Contains(voters(r), to):
 			// Raft would have it stand for election all the same, and depose this one.
@@ -105,15 +105,25 @@ func (g *group) awaitLost(ctx context.Context) {
 	}
 }
 
-// successor is the voter that is furthest and in contact, of those that have not declined.
-func (g *group) successor(r *raft.Raft, declined []shard.NodeID) (best shard.NodeID) {
+// successor is the voter that is furthest and in contact, of those that have not declined. It is slow or draining only if there is no other,
+// and this node cannot stay the leader. Two draining nodes would otherwise pass their leaderships back and forth.
+func (g *group) successor(r *raft.Raft, declined []shard.NodeID) shard.NodeID {
+	avoided := g.host.deps.Avoided
+	best := g.furthest(r, func(id shard.NodeID) bool { return slices.Contains(declined, id) || avoided != nil && avoided(id) })
+	if best == "" && g.host.avoidsLeading() {
+		return g.furthest(r, func(id shard.NodeID) bool { return slices.Contains(declined, id) })
+	}
+	return best
+}
+
+func (g *group) furthest(r *raft.Raft, excluded func(shard.NodeID) bool) (best shard.NodeID) {
 	trans := g.trans.Load()
 	if trans == nil {
 		return ""
 	}
 	var most uint64
 	for _, id := range voters(r) {
-		if id == g.host.deps.NodeID || slices.Contains(declined, id) {
+		if id == g.host.deps.NodeID || excluded(id) {
 			continue
 		}
 		if p := trans.Progress(id); g.keepsUp(r, id) && (best == "" || p.Match > most) {

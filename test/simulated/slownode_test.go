@@ -191,13 +191,13 @@ func TestDisksStallInTurn(t *testing.T) {
 func TestDrainingNodesAreNotChosen(t *testing.T) {
 	simulate(t, sim.Config{Nodes: 3, Groups: 6}, func(t *testing.T, c *cluster) {
 		mono.Sleep(c.ctx, 15*time.Second) // the leaders spread
-		moving := len(must(c.report(c.Nodes[0])).Groups) - must(c.report(c.Nodes[0])).Nodes[2].Leads
-		c.timeline.reset()
 		c.drain(c.Nodes[0])
 		c.drain(c.Nodes[1])
+		mono.Sleep(c.ctx, 3*time.Second) // each hears that the other is draining
+		c.timeline.reset()
 		mono.Sleep(c.ctx, 10*time.Second)
 		r := must(c.report(c.Nodes[2]))
-		if changes := strings.Count(c.timeline.of(""), "leading group="); r.Nodes[2].Leads != len(r.Groups) || changes > 2*moving {
+		if changes := strings.Count(c.timeline.of(""), "leading group="); r.Nodes[2].Leads != len(r.Groups) || changes > 0 {
 			t.Errorf("after %d leader changes, the nodes are %+v", changes, r.Nodes)
 		}
 		var offered frontends.Answer
