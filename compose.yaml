@@ -85,6 +85,26 @@ services:
     depends_on:
       init: {condition: service_completed_successfully} # `up --wait` fails if a service exits and no other service waits for that
 
+  # `docker compose run --rm backup` takes a full backup. It asks a node, because the front-end stores no data.
+  backup:
+    profiles: [backup] # so that `up` does not start it
+    image: ${COMPOSE_PROJECT_NAME}-node1 # an image of its own would miss upgrades, because `docker compose build` skips profiles
+    pull_policy: never
+    command: [backup, /backups, --keep, 14d]
+    environment:
+      CHATNODE_ADDR: node1:7400
+      CHATNODE_AUTH_SECRET_FILE: /secrets/auth.secret
+      NO_PROXY: node1,node2,node3
+      TMPDIR: /data # a temporary volume, because a restore test may not fit in memory
+    read_only: true
+    cap_drop: [ALL]
+    volumes:
+      - secrets:/secrets:ro
+      - type: bind # not a volume, which `down --volumes` would delete together with the data
+        source: ${BACKUP_DIR:-/var/backups/chatnode-compose}
+        target: /backups
+        bind: {create_host_path: false}
+
 volumes:
   secrets:
   node1:

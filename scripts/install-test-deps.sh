@@ -2,6 +2,8 @@
 # Installs any missing test dependencies other than Go: browsers, packet filters for network
 # partitions, curl, nginx, Alertmanager, an S3 server (rclone), an SMTP server (Mailpit), Python, and Node.js
 # with the ws package. Prints details only on failure.
+#
+#   scripts/install-test-deps.sh [extended]    `extended` adds what only `make check-extended` needs: QEMU and debootstrap
 set -uo pipefail
 cd "$(dirname "$0")/.."
 
@@ -42,6 +44,10 @@ need curl curl
 need oathtool oathtool # an independent authenticator for two-factor sign-in
 need umoci umoci # with skopeo, for the container image of `make dist`
 need skopeo skopeo
+if [[ ${1:-} == extended ]]; then
+	need qemu-system-x86_64 qemu-system-x86
+	need debootstrap debootstrap
+fi
 /usr/bin/python3 -c 'import websockets' 2>/dev/null || missing+=(python3-websockets) # for examples/python
 /usr/bin/python3 -c 'import mypy' 2>/dev/null || missing+=(python3-mypy)
 [[ -x /usr/sbin/nginx ]] || need nginx nginx-light

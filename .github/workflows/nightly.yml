@@ -15,7 +15,7 @@ jobs:
 
   extended:
     runs-on: ubuntu-24.04
-    timeout-minutes: 210
+    timeout-minutes: 270
     container:
       image: golang:1.26-bookworm
       # The tests create network namespaces, cgroups, FUSE mounts and loop devices. New loop devices appear only in the host's /dev.
@@ -26,11 +26,11 @@ jobs:
           fetch-depth: 0 # the compatibility tests build earlier releases
           persist-credentials: false
       - uses: ./.github/actions/setup
-      - run: scripts/install-test-deps.sh
+      - run: scripts/install-test-deps.sh extended
         env: {DEBIAN_FRONTEND: noninteractive}
       - run: make check-extended
         env: {CHATNODE_REQUIRE_TOOLS: "1"}
-        timeout-minutes: 180
+        timeout-minutes: 240
       - if: failure()
         run: tar -czf test-results.tar.gz test-results # artifacts do not allow every file name
       - if: failure()

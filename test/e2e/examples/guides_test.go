@@ -15,12 +15,13 @@ import (
 	"testing"
 
 	"github.com/chatnode/chatnode/internal/testkit/launch"
+	"github.com/chatnode/chatnode/internal/testkit/manual"
 	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
 var (
-	codeBlock = regexp.MustCompile("(?ms)^ *```(\\w*)[^\n]*\n(.*?)^ *```$")
+	codeBlock = manual.CodeBlock
 	declared  = regexp.MustCompile(`(?m)^(\w+(?:, \w+)*) :=`)
 )
 

@@ -19,6 +19,7 @@ import (
 	"github.com/chatnode/chatnode/internal/testkit/fault"
 	"github.com/chatnode/chatnode/internal/testkit/fault/netlab"
 	"github.com/chatnode/chatnode/internal/testkit/launch"
+	"github.com/chatnode/chatnode/internal/testkit/manual"
 	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
@@ -138,17 +139,9 @@ func TestKubernetesRunbook(t *testing.T) {
 }
 
 // runbook returns the code blocks between a heading and the next one.
-func runbook(t *testing.T, page, heading string, want int) (blocks []string) {
+func runbook(t *testing.T, page, heading string, want int) []string {
 	t.Helper()
-	_, section, _ := strings.Cut(read(t, root+"/docs/operations/"+page), "\n"+heading+"\n")
-	section, _, _ = strings.Cut(section, "\n##")
-	for _, match := range codeBlock.FindAllStringSubmatch(section, -1) {
-		blocks = append(blocks, match[2])
-	}
-	if len(blocks) != want {
-		t.Fatalf("%q in %s has %d code blocks, but this test runs %d", heading, page, len(blocks), want)
-	}
-	return blocks
+	return manual.Blocks(t, root+"/docs/operations/"+page, heading, want)
 }
 
 // recovery replaces the restore command in a block with the commands of a recovery, and keeps its --peer.

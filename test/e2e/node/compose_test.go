@@ -27,6 +27,7 @@ type composeService struct {
 }
 
 // composeProject runs the services of compose.yaml as processes. Directories stand in for volumes, and loopback ports for host names.
+// That is quick enough for CI, which does not run the real Compose of test/e2e/vm.
 type composeProject struct {
 	t         *testing.T
 	dir       string // contains the volumes, the logs and a link to the binary
@@ -38,12 +39,17 @@ var composeNodes = []string{"node1", "node2", "node3"}
 
 func newComposeProject(t *testing.T) *composeProject {
 	t.Helper()
-	c := &composeProject{t: t, dir: t.TempDir(), processes: map[string]*launch.Process{}}
+	c := &composeProject{t: t, dir: t.TempDir(), services: map[string]composeService{}, processes: map[string]*launch.Process{}}
 	text, err := os.ReadFile("../../../compose.yaml")
 	c.check(err)
-	var file struct{ Services map[string]composeService }
+	var file struct{ Services map[string]yaml.Node }
 	c.check(yaml.Unmarshal(text, &file))
-	c.services = file.Services
+	delete(file.Services, "backup") // `up` does not start it
+	for name, definition := range file.Services {
+		var s composeService
+		c.check(definition.Decode(&s))
+		c.services[name] = s
+	}
 	c.check(os.Symlink(clustertest.Binary(t), filepath.Join(c.dir, "chatnode")))
 
 	var addresses []string
