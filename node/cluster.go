@@ -48,7 +48,7 @@ func (n *Node) resolveCluster(ctx context.Context, bootstrapper *membership.Boot
 	deps := n.memberDeps()
 	deps.Waiting = func(cause error) { n.waitFor("this node is trying to join the cluster", cause) }
 	m, err := membership.Resolve(ctx, deps, membership.Config{
-		AnyID: n.how.AnyID || auto, AutoID: auto, Bootstrapper: bootstrapper,
+		AnyID: n.how.AnyID || auto, AutoID: auto, Bootstrapper: bootstrapper, Attended: n.how.Attended,
 		Bootstrap: n.how.Bootstrap, JoinPeers: n.how.JoinPeers, JoinTimeout: c.JoinTimeout, Abandon: datadir.ClusterIn(c.Abandon),
 		Groups: c.Groups, HasToken: c.JoinToken != "" || c.JoinTokenFile != "", Tokens: c.joinToken, Unfit: unfit,
 		NewTLS: n.cfg.TLS.PeerAuto, Exposed: n.cfg.exposedPeer(),

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/internal/testkit/wait"
 	"github.com/chatnode/chatnode/node/admin"
@@ -16,6 +17,62 @@ import (
 
 // closedPort is an address at which nothing listens.
 const closedPort = "127.0.0.1:1"
+
+func attended(through *Node) Options {
+	how := via(through.addrs.Peer)
+	how.Attended = true
+	return how
+}
+
+// TestJoinWithAddressThatWorksLater covers addresses that lead to a node only once it is ready, such as that of a load balancer.
+func TestJoinWithAddressThatWorksLater(t *testing.T) {
+	require.Long(t)
+	t.Parallel()
+	for _, command := range []string{"start", "join in a script", "join in a terminal"} {
+		t.Run(command, func(t *testing.T) {
+			t.Parallel()
+			first := valid(t)
+			n1 := mustEnrol(t, first, Options{Bootstrap: true})
+			second := joining(first, "n2", n1.JoinToken())
+			second.Advertise.Peer = closedPort
+			how := via(n1.addrs.Peer)
+			switch command {
+			case "start":
+				how = Options{Peers: []string{n1.addrs.Peer}}
+			case "join in a terminal":
+				how = attended(n1)
+				if _, err := enrolled(t, second, how); !strings.Contains(fmt.Sprint(err), "run the same command again") {
+					t.Fatalf("the first attempt ends with %v", err)
+				}
+			}
+			mustEnrol(t, second, how)
+		})
+	}
+}
+
+// TestWrongTokenCausesNoProbe checks that the cluster rejects the token, and has not connected to the address in the request.
+func TestWrongTokenCausesNoProbe(t *testing.T) {
+	require.Long(t)
+	t.Parallel()
+	first := valid(t)
+	first.TLS.PeerAuto = false
+	n1 := mustEnrol(t, first, Options{Bootstrap: true})
+	l, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	second := joining(first, "n2", strings.Repeat("wrong", 8))
+	second.Advertise.Peer = l.Addr().String()
+	if _, err := enrolled(t, second, attended(n1)); chat.CodeOf(err) != chat.BadToken {
+		t.Fatalf("the join ends with %v", err)
+	}
+	_ = l.SetDeadline(time.Now().Add(10 * time.Millisecond)) // a probe would already be in the backlog
+	if c, err := l.Accept(); err == nil {
+		c.Close()
+		t.Error("the node connected to the address")
+	}
+}
 
 // TestUnreachableNodeIsNotAdmitted lets a node advertise wrong addresses, and then corrects it on the same data directory.
 func TestUnreachableNodeIsNotAdmitted(t *testing.T) {
@@ -35,18 +92,11 @@ func TestUnreachableNodeIsNotAdmitted(t *testing.T) {
 				"localhost:" + port: "leads to another process", // as a loopback address does on another machine
 			} {
 				wrong := second
-				wrong.Advertise.Peer, wrong.Cluster.JoinTimeout = addr, 100*time.Millisecond
-				wait.Until(t, "the rejection of "+addr, func() error { // on a busy machine, the timeout can precede the answer
-					_, err := enrolled(t, wrong, via(n1.addrs.Peer))
-					if err == nil {
-						t.Fatalf("a node that advertises %s has joined", addr)
-					}
-					wrong.Cluster.JoinTimeout *= 2
-					if text := err.Error(); !strings.Contains(text, "cannot reach the joining node at "+addr) || !strings.Contains(text, want) {
-						return err
-					}
-					return nil
-				})
+				wrong.Advertise.Peer = addr
+				_, err := enrolled(t, wrong, attended(n1))
+				if text := fmt.Sprint(err); !strings.Contains(text, "cannot reach the joining node at "+addr) || !strings.Contains(text, want) {
+					t.Fatalf("a node that advertises %s gets %v, want %q", addr, err, want)
+				}
 			}
 			if nodes := n1.agent.Map().Nodes; len(nodes) != 1 {
 				t.Fatalf("the cluster has the nodes %v", nodes)

@@ -39,6 +39,7 @@ import (
 type Options struct {
 	Bootstrap bool     // make a cluster when the directory is empty
 	JoinPeers []string // join the cluster of one of these when it is empty
+	Attended  bool     // a person is watching the join, so it stops if the cluster cannot reach this node
 	Peers     []string // where other members may be; with an empty directory the node waits until one has a cluster
 	Dev       bool     // make a secret where there is none
 	AnyID     bool     // nobody has chosen the node id: that of the directory goes before it

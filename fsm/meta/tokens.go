@@ -126,6 +126,18 @@ func FindToken(r fsm.Reader, id string) (h TokenHash, ok bool, err error) {
 	return t.hash, ok, err
 }
 
+// TokenAdmits reports whether a join with the token would pass at the given time, as far as the local replica knows. Only [JoinNode] decides.
+func TokenAdmits(r fsm.Reader, token TokenHash, node shard.NodeID, nowMS int64) (bool, error) {
+	c, known, err := readCluster(r)
+	if err != nil || !known || token.equal(c.token) {
+		return known, err
+	}
+	t, ok, err := readToken(r, token.ID())
+	isFor := func(id shard.NodeID) bool { return id == "" || id == node }
+	usable := nowMS < t.ExpiresMS && isFor(t.For) && isFor(t.UsedBy)
+	return ok && token.equal(t.hash) && usable, err
+}
+
 func applyCreateToken(tx *fsm.Tx, d CreateToken) (fsm.Result, error) {
 	if d.LifeMS < TokenLifeMinMS || d.LifeMS > TokenLifeMaxMS || d.For != "" && !shard.ValidNodeID(d.For) {
 		return fsm.Refuse(chat.Invalid, "a join token must be valid for between 1 minute and 30 days, and its node ID, if set, must be well-formed"), nil

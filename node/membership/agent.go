@@ -58,6 +58,8 @@ type Agent struct {
 
 	adopting wake.Mutex // serializes adopt, which bootstrap also calls
 
+	unreached sync.Map // node ID to the peer address for which [Agent.callBack] has rejected that node
+
 	mu   sync.Mutex // guards the field told
 	told func()     // called after each new map; must not block
 }

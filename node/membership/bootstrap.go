@@ -70,6 +70,7 @@ type Config struct {
 	Bootstrapper *Bootstrapper // waits for a cluster if the directory is empty; nil disables waiting
 	Bootstrap    bool          // create a cluster if the directory is empty
 	JoinPeers    []string      // peers to join through if the directory is empty
+	Attended     bool          // a person is watching, so stop if the cluster cannot reach this node
 	JoinTimeout  time.Duration
 	Abandon      string                   // ID of a cluster that the node must not join
 	Groups       int                      // number of conversation groups in a new cluster

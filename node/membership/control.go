@@ -37,7 +37,7 @@ func (a *Agent) admit(ctx context.Context, token meta.TokenHash, n shard.Node, s
 		return nil, chat.E("join", chat.Forbidden, "the joining node has a different auth.secret or auth.audience, "+
 			"so it would reject the cluster's tokens: use the same values as the other nodes (--auth-secret-file, --auth-audience)", nil)
 	}
-	if err := a.callBack(ctx, n); err != nil {
+	if err := a.callBack(ctx, token, n); err != nil {
 		return nil, err
 	}
 	join := func() error {

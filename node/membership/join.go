@@ -168,6 +168,8 @@ func (r *resolver) askPeers(ctx context.Context, let func(ctx context.Context, a
 			switch {
 			case err == nil:
 				return m, nil
+			case r.Attended && isUnreached(err):
+				return nil, permanent.Error(fmt.Errorf("%w\nif the address works only once the node is ready, run the same command again to join anyway", err))
 			case errors.Is(err, errNoPeer):
 				wrong++
 			case permanent.Refusal(err):

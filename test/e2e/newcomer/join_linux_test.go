@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
@@ -79,7 +80,8 @@ func TestJoinFromAnotherMachine(t *testing.T) {
 	fails("chatnode join --peer "+first+":7401", "--data-dir", "--auth-secret-file", "--join-token-file", "--listen-peer "+second+":7401")
 	fails(join, "auth.secret: no such file", "n2.token: no such file")
 	m.run("cp n2.token data/dev/auth.secret " + other.dir)
-	fails(join+" --advertise-peer "+second+":7409 --join-timeout 2s", "cannot reach the joining node at "+second+":7409")
+	inTerminal := fmt.Sprintf("%s -qec '%s --advertise-peer %s:7409' /dev/null", require.Program(t, "script"), join, second)
+	fails(inTerminal, "cannot reach the joining node at "+second+":7409", "run the same command again")
 	m.awaitOutput(binary+" status --data-dir data/dev", "1 of 1 nodes")
 
 	_, stopOther := other.startServer(join)

@@ -23,8 +23,9 @@ func (a *app) joinCommand() *cobra.Command {
 data directory has already joined the cluster, the node simply restarts.
 "chatnode nodes add" prints this command with all the flags that it needs.
 
-Joining requires the cluster's auth secret and a join token. The cluster admits
-the node only if it can reach it at its peer address.
+Joining requires the cluster's auth secret and a join token. If the cluster
+cannot reach the node at its peer address, the command stops in a terminal, and
+joins anyway when you repeat it. Elsewhere, it logs a warning and joins.
 
 If another node on this machine has the default ports, the node takes the next
 free ones of 7402 and 7403, 7404 and 7405, and so on. Its ID then defaults to
@@ -50,6 +51,7 @@ func (a *app) join(cmd *cobra.Command) error {
 	defer ports.release()
 	how := node.Options{JoinPeers: append([]string{}, cfg.Cluster.Peers...)} // not nil, so that the checks are those for a join
 	how.Machine.Network = ports
+	how.Attended = cli.IsTerminal(a.Stdin) && cli.IsTerminal(a.Stderr)
 	var noPeer error
 	if len(how.JoinPeers) == 0 {
 		noPeer = cli.UsageError("--peer is required: specify the peer address (HOST:PORT) of a node in the cluster")
