@@ -53,11 +53,11 @@ func (d keyDir) Put(name string, value []byte) error {
 		if err := os.MkdirAll(string(d), 0o700); err != nil {
 			return err
 		}
-		if err := disk.SyncParents(disk.OS, string(d)); err != nil {
+		if err := disk.SyncParents(disk.Personal, string(d)); err != nil {
 			return err
 		}
 	}
-	return atomicfile.WriteFile(disk.OS, filepath.Join(string(d), name), value, 0o600)
+	return atomicfile.WriteFile(disk.Personal, filepath.Join(string(d), name), value, 0o600)
 }
 
 func (d keyDir) Delete(name string) error {

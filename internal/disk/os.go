@@ -11,7 +11,20 @@ import (
 )
 
 // OS is the operating system's file system. What root creates through it belongs to the directory's owner; see [InheritOwner].
+// It is for data directories and backup destinations.
 var OS FS = osFS{}
+
+// Personal is like [OS], but files belong to the user who creates them. It is for the output of commands, which may contain secrets that
+// the directory's owner must not read.
+var Personal FS = personalFS{}
+
+type personalFS struct{ osFS }
+
+func (personalFS) OpenFile(name string, flag int, perm fs.FileMode) (File, error) {
+	return asFile(os.OpenFile(name, flag, perm))
+}
+
+func (personalFS) MkdirAll(name string, perm fs.FileMode) error { return os.MkdirAll(name, perm) }
 
 // ErrNoLocks is the result of [FS.Lock] on an operating system for which locking is not implemented.
 var ErrNoLocks = errors.New("file locks are not supported on this operating system")
@@ -19,7 +32,11 @@ var ErrNoLocks = errors.New("file locks are not supported on this operating syst
 type osFS struct{}
 
 func (osFS) OpenFile(name string, flag int, perm fs.FileMode) (File, error) {
-	f, err := OpenFile(name, flag, perm)
+	return asFile(OpenFile(name, flag, perm))
+}
+
+// asFile keeps a nil *os.File from becoming a File that is not nil.
+func asFile(f *os.File, err error) (File, error) {
 	if err != nil {
 		return nil, err
 	}
@@ -28,10 +45,15 @@ func (osFS) OpenFile(name string, flag int, perm fs.FileMode) (File, error) {
 
 // OpenFile is [FS.OpenFile] of [OS], for callers that need an *os.File.
 func OpenFile(name string, flag int, perm fs.FileMode) (*os.File, error) {
-	creates := flag&os.O_CREATE != 0 && isMissing(name)
-	f, err := os.OpenFile(name, flag, perm)
-	if err == nil && creates {
-		InheritOwner(name)
+	if flag&os.O_CREATE == 0 || !actsForOthers() {
+		return os.OpenFile(name, flag, perm)
+	}
+	f, err := os.OpenFile(name, flag|os.O_EXCL, perm) // proves that the file is new
+	if errors.Is(err, fs.ErrExist) {
+		return os.OpenFile(name, flag, perm)
+	}
+	if err == nil {
+		InheritOwner(name, f.Fd())
 	}
 	return f, err
 }
@@ -43,7 +65,7 @@ func (osFS) MkdirAll(name string, perm fs.FileMode) error {
 	}
 	err := os.MkdirAll(name, perm)
 	for _, dir := range slices.Backward(missing) { // also after a failure, which may have created some of them
-		InheritOwner(dir)
+		inheritDirOwner(dir)
 	}
 	return err
 }

@@ -34,11 +34,24 @@ func inodeOf(s *unix.Stat_t) inode {
 // directories that root owns and another user works in, such as the mount point of a Kubernetes volume.
 var tenants sync.Map
 
-// InheritOwner gives a file or directory that root has just created to the user whose directory it is in. Otherwise, one command that an
-// operator runs as root would lock a service out of its own data. [OS] calls it; so must code that creates files in another way.
+// InheritOwner gives a file that root has just created to the user whose directory it is in. Otherwise, one command that an operator runs
+// as root would lock a service out of its own data. [OS] calls it; so must code that creates files in another way. The descriptor must come
+// from creating name with O_EXCL, so that no other file can be given away.
 //
 // It does nothing for other users. It also ignores failures, because some file systems have no owners, and the file is usable as it is.
-func InheritOwner(name string) {
+func InheritOwner(name string, created uintptr) {
+	inherit(name, func(entry *unix.Stat_t) bool {
+		var file unix.Stat_t
+		return unix.Fstat(int(created), &file) == nil && inodeOf(&file) == inodeOf(entry)
+	})
+}
+
+// inheritDirOwner is [InheritOwner] for a directory, whose creation yields no descriptor. A directory cannot be a hard link.
+func inheritDirOwner(name string) {
+	inherit(name, func(entry *unix.Stat_t) bool { return entry.Mode&unix.S_IFMT == unix.S_IFDIR })
+}
+
+func inherit(name string, isNew func(entry *unix.Stat_t) bool) {
 	if !actsForOthers() {
 		return
 	}
@@ -47,9 +60,7 @@ func InheritOwner(name string) {
 		if tenant, ok := tenants.Load(inodeOf(dir)); ok {
 			heir = tenant.(owner)
 		}
-		// A second name could be a hard link to one of root's own files.
-		onlyName := entry.Nlink == 1 || entry.Mode&unix.S_IFMT == unix.S_IFDIR
-		if heir.user != 0 && entry.Uid == 0 && onlyName {
+		if heir.user != 0 && entry.Uid == 0 && isNew(entry) {
 			_ = unix.Fchownat(fd, "", int(heir.user), int(heir.group), unix.AT_EMPTY_PATH)
 		}
 	})

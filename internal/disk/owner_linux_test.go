@@ -27,7 +27,10 @@ func TestRootCreatesFilesForTheDirectorysOwner(t *testing.T) {
 			secret := filepath.Join(t.TempDir(), "secret")
 			must(t, os.WriteFile(secret, nil, 0o600))
 			must(t, link(secret, filepath.Join(dir, "new")))
-			InheritOwner(filepath.Join(dir, "new"))
+			replaced, err := os.Create(filepath.Join(dir, "replaced"))
+			must(t, err)
+			defer replaced.Close()
+			InheritOwner(filepath.Join(dir, "new"), replaced.Fd())
 			return create(dir)
 		}
 	}
@@ -51,6 +54,8 @@ func TestRootCreatesFilesForTheDirectorysOwner(t *testing.T) {
 	}{
 		{"a file", serviceUser, 0o700, create, serviceUser},
 		{"nested directories", serviceUser, 0o700, func(dir string) error { return OS.MkdirAll(filepath.Join(dir, "new/a/b"), 0o700) }, serviceUser},
+		{"a command's output", serviceUser, 0o700, func(dir string) error { return WriteFile(Personal, filepath.Join(dir, "new"), nil, 0o600) }, 0},
+		{"root's file under its only name", serviceUser, 0o700, rootsFile(os.Rename), 0},
 		{"root's own directory", 0, 0o700, create, 0},
 		{"a volume that root owns and the service works in", 0, 0o770, whileLocked, serviceUser},
 		{"a shared directory", serviceUser, 0o777 | fs.ModeSticky, create, 0},

@@ -5,7 +5,11 @@ package disk
 import "io/fs"
 
 // InheritOwner does nothing on this operating system.
-func InheritOwner(string) {}
+func InheritOwner(string, uintptr) {}
+
+func inheritDirOwner(string) {}
+
+func actsForOthers() bool { return false }
 
 func noteTenant(string) (forget func()) { return func() {} }
 

@@ -68,7 +68,7 @@ func (d *directory) createOnce(name string) (draft, error) {
 	if err != nil {
 		return nil, err
 	}
-	disk.InheritOwner(f.Name())
+	disk.InheritOwner(f.Name(), f.Fd())
 	return &fileDraft{in: d, name: name, file: f}, nil
 }
 

@@ -1,9 +1,11 @@
 package store
 
 import (
-	"github.com/cockroachdb/pebble/v2/vfs"
 	"io"
 	"io/fs"
+	"os"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/internal/shortage"
@@ -63,19 +65,30 @@ func (f diskFS) Unwrap() vfs.FS { return f.FS }
 
 // Create implements [vfs.FS].
 func (f diskFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
-	defer disk.InheritOwner(name)
-	return shortage.Retry(func() (vfs.File, error) { return f.FS.Create(name, category) })
+	file, err := shortage.Retry(func() (vfs.File, error) { return f.FS.Create(name, category) })
+	if err == nil {
+		disk.InheritOwner(name, file.Fd()) // Pebble replaces an existing file, and uses O_EXCL
+	}
+	return file, err
+}
+
+// createIfMissing creates a file with the right owner before Pebble opens it. It never opens an existing file, because closing that would
+// release this process's POSIX lock on it.
+func createIfMissing(name string) {
+	if f, err := disk.OpenFile(name, os.O_RDWR|os.O_CREATE|os.O_EXCL, 0o666); err == nil { // Pebble's own attempt reports any failure
+		_ = f.Close() // nothing was written
+	}
 }
 
 // OpenReadWrite implements [vfs.FS].
 func (f diskFS) OpenReadWrite(name string, category vfs.DiskWriteCategory, opts ...vfs.OpenOption) (vfs.File, error) {
-	defer disk.InheritOwner(name)
+	createIfMissing(name)
 	return f.FS.OpenReadWrite(name, category, opts...)
 }
 
 // Lock implements [vfs.FS].
 func (f diskFS) Lock(name string) (io.Closer, error) {
-	defer disk.InheritOwner(name) // its descriptors are only paths, so closing them does not release the POSIX lock
+	createIfMissing(name)
 	return f.FS.Lock(name)
 }
 

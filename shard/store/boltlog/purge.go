@@ -66,11 +66,10 @@ func rewrite(path string) error {
 	if err != nil {
 		return err
 	}
-	to, err := bbolt.Open(fresh, 0o600, &bbolt.Options{Timeout: lockWait})
+	to, err := bbolt.Open(fresh, 0o600, &bbolt.Options{Timeout: lockWait, OpenFile: disk.OpenFile})
 	if err != nil {
 		return errors.Join(err, from.Close())
 	}
-	disk.InheritOwner(fresh)
 	if err := errors.Join(copyBuckets(to, from), to.Close(), from.Close()); err != nil {
 		return errors.Join(fmt.Errorf("rewrite the Raft log file %s to purge deleted data: %w", path, err), os.Remove(fresh))
 	}

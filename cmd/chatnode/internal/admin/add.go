@@ -92,7 +92,7 @@ func (a *app) addNode(ctx context.Context, c *adminclient.Client, n *newNode, tt
 		return err
 	}
 	// The file is opened first, so that an unwritable directory leaves no token behind.
-	err = atomicfile.Write(disk.OS, join.tokenFile, 0o600, func(w io.Writer) error {
+	err = atomicfile.Write(disk.Personal, join.tokenFile, 0o600, func(w io.Writer) error {
 		token, err := createToken(ctx, c, n.id, ttl)
 		if err == nil {
 			_, err = fmt.Fprintln(w, token)

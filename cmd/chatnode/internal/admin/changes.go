@@ -209,7 +209,7 @@ func (p *changePrinter) print(page backend.ChangePage) error {
 	if out, ok := cli.Raw(p.Stdout).(*os.File); ok && len(lines) > 0 {
 		_ = out.Sync() // the lines must reach the disk before the cursor does; this fails for a pipe or terminal
 	}
-	if err := atomicfile.WriteFile(disk.OS, p.file, []byte(page.Cursor+"\n"), 0o600); err != nil {
+	if err := atomicfile.WriteFile(disk.Personal, p.file, []byte(page.Cursor+"\n"), 0o600); err != nil {
 		return fmt.Errorf("cannot save the cursor: %w", err)
 	}
 	return nil

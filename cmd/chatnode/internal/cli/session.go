@@ -108,7 +108,7 @@ func (a *App) withSessions(ctx context.Context, use func(all map[string]client.G
 		return err
 	}
 	return use(all, func() error {
-		err := atomicfile.Write(disk.OS, file, 0o600, func(w io.Writer) error { return WriteJSON(w, all) })
+		err := atomicfile.Write(disk.Personal, file, 0o600, func(w io.Writer) error { return WriteJSON(w, all) })
 		if err != nil {
 			return fmt.Errorf("cannot save the session: %w", err)
 		}
@@ -208,7 +208,7 @@ const addressFile = "address"
 
 // SaveAddress makes base the default address of later commands.
 func (a *App) SaveAddress(base string) error {
-	if err := atomicfile.WriteFile(disk.OS, filepath.Join(a.ConfigDir(), addressFile), []byte(base+"\n"), 0o600); err != nil {
+	if err := atomicfile.WriteFile(disk.Personal, filepath.Join(a.ConfigDir(), addressFile), []byte(base+"\n"), 0o600); err != nil {
 		return fmt.Errorf("signed in, but could not save the server's address, so other commands will need --addr: %w", err)
 	}
 	return nil

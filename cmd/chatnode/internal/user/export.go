@@ -212,5 +212,5 @@ func createNew(path string, fill func(io.Writer) error) error {
 	if _, err := os.Lstat(path); err == nil {
 		return humanize.New("export", chat.Exists, path+" already exists: choose another file name", nil)
 	}
-	return atomicfile.Write(disk.OS, path, 0o600, fill)
+	return atomicfile.Write(disk.Personal, path, 0o600, fill)
 }

@@ -101,7 +101,7 @@ func (a *app) claimPort(port int, base string) error {
 		if err := os.MkdirAll(filepath.Dir(file), 0o700); err != nil {
 			return err
 		}
-		return atomicfile.WriteFile(disk.OS, file, []byte(base+"\n"), 0o600)
+		return atomicfile.WriteFile(disk.Personal, file, []byte(base+"\n"), 0o600)
 	case err == nil && textfile.Word(b) != base:
 		return fmt.Errorf("port %d is already assigned to the server %s: choose another --port", port, textfile.Word(b))
 	default:
