@@ -161,10 +161,17 @@ func (a *app) serve(ctx context.Context, cfg node.Config, loaded config.Loaded, 
 		a.notify("STOPPING=1")
 		err = stopNode(context.WithoutCancel(ctx), s, err, cfg.StopAfter, log)
 	}
-	if err != nil && !permanent.Is(err) && !errors.Is(err, syscall.EACCES) {
-		return cli.TemporaryError{Err: err}
+	return markTemporary(err, s != nil)
+}
+
+// markTemporary marks the failures after which a supervisor should restart the process. That includes a missing permission once the service
+// has started: if the cause persists, the next start finds it.
+func markTemporary(err error, started bool) error {
+	deniedAtStartup := !started && errors.Is(err, syscall.EACCES)
+	if err == nil || permanent.Is(err) || deniedAtStartup {
+		return err
 	}
-	return err
+	return cli.TemporaryError{Err: err}
 }
 
 // stoppable is the part of a service that stopNode uses.

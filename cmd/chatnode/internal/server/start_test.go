@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -97,6 +98,14 @@ func TestFailureWhileItStopsIsTold(t *testing.T) {
 		n := failing{&fakeNode{failed: make(chan error, 1)}, tt.stop, tt.fails}
 		if err := stopNode(t.Context(), n, tt.before, time.Minute, slog.New(slog.DiscardHandler)); !errors.Is(err, tt.want) {
 			t.Errorf("before %v, while %v, stop %v: %v, want %v", tt.before, tt.fails, tt.stop, err, tt.want)
+		}
+	}
+}
+
+func TestMissingPermissionIsFinalOnlyAtStartup(t *testing.T) {
+	for _, started := range []bool{false, true} {
+		if _, temporary := errors.AsType[cli.TemporaryError](markTemporary(syscall.EACCES, started)); temporary != started {
+			t.Errorf("started is %v, but temporary is %v", started, temporary)
 		}
 	}
 }
