@@ -88,7 +88,7 @@ func TestText(t *testing.T) {
 	if got := b.String(); strings.Count(got, "# gap: The longest wait") != 1 || strings.Contains(got, "to disk") {
 		t.Errorf("the text is:\n%s", got)
 	}
-	if _, err := bench.ReadResults(&b); err == nil || !strings.Contains(err.Error(), "--out results.jsonl") {
+	if _, err := bench.ReadResults(&b); err == nil || !strings.Contains(err.Error(), "--json-out results.jsonl") {
 		t.Errorf("reading the text gives %v", err)
 	}
 }

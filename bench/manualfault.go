@@ -50,9 +50,10 @@ func (p *probes) manual(ctx context.Context) error {
 func (p *probes) awaitOutage(ctx context.Context) (down string, _ error) {
 	waiting, cancel := context.WithTimeout(ctx, p.w.Recovery)
 	defer cancel()
+	var silence silence
 	err := poll(waiting, func() (bool, error) {
 		s, err := p.r.Target.Status(ctx)
-		if err != nil {
+		if silence.persists(err) {
 			down = "no address responds"
 		}
 		for _, n := range s.Nodes {
@@ -66,4 +67,23 @@ func (p *probes) awaitOutage(ctx context.Context) (down string, _ error) {
 		return "", fmt.Errorf("no node went down within %v", p.w.Recovery)
 	}
 	return down, err
+}
+
+// silenceLimit is how long status requests must keep failing to count as an outage. A single failure may be a proxy's.
+const silenceLimit = 3 * time.Second
+
+// silence follows a series of failed status requests.
+type silence struct{ since time.Time }
+
+// persists records the result of a request, and reports whether all requests have failed for [silenceLimit].
+func (s *silence) persists(err error) bool {
+	switch {
+	case err == nil:
+		s.since = time.Time{}
+	case s.since.IsZero():
+		s.since = time.Now()
+	default:
+		return time.Since(s.since) >= silenceLimit
+	}
+	return false
 }

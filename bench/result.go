@@ -223,7 +223,7 @@ func ReadResults(r io.Reader) ([]Result, error) {
 		}
 		if !strings.HasPrefix(line, "{") {
 			return nil, fmt.Errorf("line %d is not a result: %.50q. Readable output, such as that of --text, lacks the data for a report. "+
-				"Run the workload with --out results.jsonl, with or without --text, and use that file", n, line)
+				"Run the workload with --json-out results.jsonl, with or without --text, and use that file", n, line)
 		}
 		var one Result
 		if err := json.Unmarshal([]byte(line), &one); err != nil {

@@ -4,11 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"math"
 	"math/rand/v2"
 	"os"
-	"path/filepath"
 	"regexp"
 	"runtime/pprof"
 	"slices"
@@ -36,6 +34,7 @@ type common struct {
 	pids       []int
 	spawn      target.Config
 	out        string
+	jsonOut    string
 	text       bool
 	seed       uint64
 	quiet      bool
@@ -53,7 +52,8 @@ func commonFlags(cmd *cobra.Command) *common {
 	c := clusterFlags(cmd)
 	fs := cmd.Flags()
 	fs.StringVar(&c.out, "out", "", "append the results to this file (default: standard output)")
-	fs.BoolVar(&c.text, "text", false, "print readable text instead of JSON lines; an --out file named *.jsonl or *.json still gets the JSON lines")
+	fs.BoolVar(&c.text, "text", false, "print readable text instead of JSON lines")
+	fs.StringVar(&c.jsonOut, "json-out", "", "also append the results to this file as JSON lines, which chatbench report reads")
 	return c
 }
 
@@ -160,25 +160,25 @@ func (c *common) with(ctx context.Context, a *app, all ...bench.Workload) (err e
 		defer func() { err = errors.Join(err, f.Close()) }()
 		out = f
 	}
-	return c.run(ctx, a, c.sink(a, out), c.progress(a), all...)
-}
-
-// sink chooses the format of the results. A file whose name promises JSON gets it even with --text, so that chatbench report can read it.
-func (c *common) sink(a *app, out io.Writer) bench.Sink {
-	lines := bench.NewLines(out)
-	switch {
-	case !c.text:
-		return lines
-	case !slices.Contains([]string{".jsonl", ".json"}, filepath.Ext(c.out)):
-		return bench.NewText(out)
+	var sink bench.Sink = bench.NewLines(out)
+	if c.text {
+		sink = bench.NewText(out)
 	}
-	text := bench.NewText(a.stdout)
-	return bench.SinkFunc(func(r bench.Result) error {
-		if err := lines.Add(r); err != nil {
-			return err
+	if c.jsonOut != "" {
+		f, openErr := appendTo(c.jsonOut)
+		if openErr != nil {
+			return fmt.Errorf("--json-out: %w", openErr)
 		}
-		return text.Add(r)
-	})
+		defer func() { err = errors.Join(err, f.Close()) }()
+		first, lines := sink, bench.NewLines(f)
+		sink = bench.SinkFunc(func(r bench.Result) error {
+			if err := lines.Add(r); err != nil {
+				return err
+			}
+			return first.Add(r)
+		})
+	}
+	return c.run(ctx, a, sink, c.progress(a), all...)
 }
 
 // run runs workloads, one after the other, on the cluster that the flags name.

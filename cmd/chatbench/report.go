@@ -62,7 +62,7 @@ func (f *reportFlags) prepare() (err error) {
 	return nil
 }
 
-func (f *reportFlags) write() error { return atomicfile.Write(disk.OS, f.out, 0o644, f.Write) }
+func (f *reportFlags) write() error { return atomicfile.Write(disk.Personal, f.out, 0o644, f.Write) }
 
 // checkReplaceable returns an error unless a report can be written to path without destroying results.
 func checkReplaceable(path string) error {
@@ -106,7 +106,7 @@ plots. To measure and write a report in one step, use chatbench measure.
 Each FILE is a result file from a workload's --out, or an earlier report. All files together are one
 run, which --baseline compares with another. If the files are exactly two reports, the first one is
 the baseline.`,
-		Example: "  chatbench latency --spawn 3 --text --out results.jsonl\n  chatbench report results.jsonl --out report.html\n" +
+		Example: "  chatbench latency --spawn 3 --text --json-out results.jsonl\n  chatbench report results.jsonl --out report.html\n" +
 			"  chatbench report before.html after.html --out comparison.html",
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) == 0 {

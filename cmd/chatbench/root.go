@@ -86,8 +86,8 @@ Most other commands run one workload. Use --spawn N to start a temporary cluster
 
 A workload writes one JSON line per measurement to standard output, or to the file given by --out.
 chatbench report turns those lines into a page. --text prints readable output instead; add
---out results.jsonl to get both.`,
-		Example:       "  chatbench measure\n  chatbench throughput --spawn 3 --text --out results.jsonl",
+--json-out results.jsonl to get both.`,
+		Example:       "  chatbench measure\n  chatbench throughput --spawn 3 --text --json-out results.jsonl",
 		SilenceUsage:  true,
 		SilenceErrors: true,
 	}
