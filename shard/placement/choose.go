@@ -186,7 +186,8 @@ func (p *planner) better(keep []shard.NodeID, g *shard.Group) (shard.NodeID, boo
 			continue
 		}
 		sameSpread := p.zones.neighbors(rest, id) == p.zones.neighbors(rest, old)
-		if sameSpread && p.load[old]-p.load[id] >= 2 && (lighter == "" || p.load[id] < p.load[lighter]) {
+		lightest := lighter == "" || p.load[id] < p.load[lighter]
+		if sameSpread && lightest && p.load[old]-p.load[id] >= 2 {
 			lighter = id
 		}
 	}

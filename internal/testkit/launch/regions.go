@@ -31,7 +31,9 @@ func RegionLinks() []RegionLink {
 }
 
 // Joins reports whether the link is the one between two regions, in either direction.
-func (l RegionLink) Joins(a, b string) bool { return min(a, b) == min(l.A, l.B) && max(a, b) == max(l.A, l.B) }
+func (l RegionLink) Joins(a, b string) bool {
+	return min(a, b) == min(l.A, l.B) && max(a, b) == max(l.A, l.B)
+}
 
 // PreferZone sets the preferred zone for leaders, or removes it if zone is empty.
 func (o *Operator) PreferZone(ctx context.Context, zone string) error {
