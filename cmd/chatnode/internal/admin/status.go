@@ -232,7 +232,7 @@ func groupTable(w io.Writer, all []admin.GroupReport) error {
 		led := g.Leader != ""
 		replicas := make([]string, len(g.Replicas))
 		for i, p := range g.Replicas {
-			replicas[i] = replicaText(p, led)
+			replicas[i] = replicaText(p, &g)
 		}
 		rows = append(rows, []string{
 			name, fmt.Sprint(g.Slots), cli.OrDash(string(g.Leader)), ifKnown(led, g.Term), ifKnown(led, g.Last),
@@ -242,16 +242,17 @@ func groupTable(w io.Writer, all []admin.GroupReport) error {
 	return cli.Table(w, rows...)
 }
 
-// replicaText summarizes one replica. Only the leader reports which replicas vote, so that is unknown unless led is
-// true.
-func replicaText(p admin.ReplicaReport, led bool) string {
+// replicaText summarizes one replica of a Raft group. Only the leader reports which replicas vote.
+func replicaText(p admin.ReplicaReport, g *admin.GroupReport) string {
 	switch {
 	case p.Role == "unreachable", p.Role == "diverged":
 		return fmt.Sprintf("%s (%s)", p.Node, p.Role)
 	case p.Role == "absent":
 		return string(p.Node) + " (no copy yet)"
-	case !led:
+	case g.Leader == "":
 		return fmt.Sprintf("%s (%d, %d, vote unknown)", p.Node, p.Applied, p.Lag)
+	case !p.Voter && len(g.Replicas) == 2 && len(g.CatchingUp) == 0: // it waits for a third replica; see ADR 0003
+		return fmt.Sprintf("%s (%d, %d, non-voter)", p.Node, p.Applied, p.Lag)
 	case !p.Voter:
 		return fmt.Sprintf("%s (%d, %d, catching up)", p.Node, p.Applied, p.Lag)
 	}

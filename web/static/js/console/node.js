@@ -14,10 +14,9 @@ function adviceIfLost({ node, state }, { status, access }, ask) {
   if (majorityLost(status))
     return html`<p>${t("consoleNodes.lostWithoutQuorum", { setting: "cluster.abandon" })}</p>${command("init --recover --dry-run")}`;
   if (state === "leaving") return html`<p>${t("consoleNodes.beingRemoved")}</p>`;
-  const { peer } = status.nodes.find((n) => n.reachable) ?? {};
   const first = replaceable(node, status)
     ? html`<p>${t("consoleNodes.removeAdvice")}</p>`
-    : html`<p>${t("consoleNodes.replaceAdvice", { node })}</p>${command(`join --peer ${peer} …`)}`;
+    : html`<p>${t("consoleNodes.replaceAdvice", { node })}</p>${command("nodes add … --host …")}`;
   return [first, command(`remove ${node}`), access.may("operate") && action(t("console.removeAction"), () => ask(Remove, { node }))];
 }
 
