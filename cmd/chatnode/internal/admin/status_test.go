@@ -21,7 +21,7 @@ func TestGroupsWithoutLeader(t *testing.T) {
 		absent string
 	}{
 		{"led", admin.GroupReport{Group: 1, Leader: "c", Replicas: replicas}, []string{"a (5, 0, catching up)", "b (unreachable)", "c (5, 0)"}, "unknown"},
-		{"two nodes", admin.GroupReport{Group: 1, Leader: "c", Replicas: []admin.ReplicaReport{replicas[0], replicas[2]}}, []string{"a (5, 0, non-voter)"}, "catching up"},
+		{"two nodes", admin.GroupReport{Leader: "c", Replicas: []admin.ReplicaReport{replicas[0], replicas[2]}}, []string{"a (5, 0, non-voter)"}, "catching up"},
 		{"nobody leads", admin.GroupReport{Group: 1, Replicas: replicas[:2]}, []string{"-     -     -", "a (5, 0, vote unknown)", "b (unreachable)"}, "catching up"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
