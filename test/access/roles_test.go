@@ -77,7 +77,7 @@ func TestRolesOfRoutes(t *testing.T) {
 	}
 	open["GET users"], open["GET conversations/:conv"] = auth.RoleRead|auth.RoleApp, auth.RoleRead|auth.RoleApp
 	open["GET user-groups"], open["GET user-groups/:handle"] = auth.RoleRead|auth.RoleApp, auth.RoleRead|auth.RoleApp
-	for _, verb := range []string{"add", "balance", "cancel", "isolate", "move", "pause", "release", "resume"} {
+	for _, verb := range []string{"add", "balance", "cancel", "isolate", "move", "pause", "prefer-zone", "release", "resume"} {
 		open["POST groups/"+verb] = auth.RoleOperate
 	}
 	routes := []string{"GET files"} // served by package api
