@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"context"
 	"io"
+	"maps"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -138,9 +139,17 @@ func heapGrowths(t *testing.T, attachments int) map[string]int64 {
 func TestMemoryDoesNotGrowWithAttachments(t *testing.T) {
 	const few, many, bytesEachMax = 1000, 5000, 30
 	withFew := heapGrowths(t, few)
-	for command, needed := range heapGrowths(t, many) {
-		if each := (needed - withFew[command]) / (many - few); each > bytesEachMax {
-			t.Errorf("%s needs %d bytes for each further attachment", command, each)
+	// The heap also has the buffers of other goroutines. They come and go, whereas memory for each attachment is in every measurement.
+	suspects := maps.Clone(withFew)
+	for attempt := 0; attempt < 3 && len(suspects) > 0; attempt++ {
+		withMany := heapGrowths(t, many)
+		for command := range suspects {
+			if suspects[command] = (withMany[command] - withFew[command]) / (many - few); suspects[command] <= bytesEachMax {
+				delete(suspects, command)
+			}
 		}
+	}
+	for command, each := range suspects {
+		t.Errorf("%s needs %d bytes for each further attachment", command, each)
 	}
 }
