@@ -4,6 +4,8 @@ import (
 	"errors"
 	"os"
 	"os/exec"
+	"path/filepath"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"syscall"
@@ -161,12 +163,19 @@ func failManifest(t *testing.T) {
 	}
 }
 
-// copyOf is what a process finds that begins after the present one has ended.
+// copyOf returns the files that a store would find if its process were killed now. It starts over if a compaction replaces files meanwhile.
 func copyOf(t *testing.T, dir string) string {
 	t.Helper()
-	to := t.TempDir()
-	if err := os.CopyFS(to, os.DirFS(dir)); err != nil {
-		t.Fatal(err)
+	for {
+		to := t.TempDir()
+		before, _ := filepath.Glob(filepath.Join(dir, "*"))
+		err := os.CopyFS(to, os.DirFS(dir))
+		if after, _ := filepath.Glob(filepath.Join(dir, "*")); !slices.Equal(before, after) {
+			continue
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		return to
 	}
-	return to
 }
