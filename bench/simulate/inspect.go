@@ -95,9 +95,12 @@ func eachGroup(stores datadir.Stores, fn func(shard.GroupID, store.GroupLog, *st
 
 // checkLogs requires that an applied entry never changes. Each time it reads the last entry that it has checked, and those applied since.
 func (r *run) checkLogs() {
-	checked := map[replica]uint64{}
+	checked, recent := map[replica]uint64{}, map[replica][]sighting{}
 	r.eachReplica(func(p *place, at replica, log store.GroupLog, state *store.GroupState) error {
 		applied, _ := state.Applied()
+		if r.plan.beyondModel {
+			recent[at], applied = settle(append(r.recent[at], sighting{applied, time.Now()}))
+		}
 		for index := max(min(r.checked[at], applied), log.FirstIndex(), 1); index <= min(applied, log.LastIndex()); index++ {
 			var e store.LogEntry
 			if err := log.Entry(index, &e); err != nil {
@@ -119,7 +122,25 @@ func (r *run) checkLogs() {
 	})
 	r.inspecting.Lock()
 	defer r.inspecting.Unlock()
-	r.checked = checked
+	r.checked, r.recent = checked, recent
+}
+
+// sighting is the applied index of a replica at some time.
+type sighting struct {
+	applied uint64
+	at      time.Time
+}
+
+// settle returns the latest applied index that a replica still knows to be committed after a crash, and the sightings from that one on. A
+// replica stores that knowledge once per second, so a rolled-back majority may replace the entries of its last second (ADR 0122).
+func settle(all []sighting) (rest []sighting, applied uint64) {
+	const storedWithin = 1100 * time.Millisecond
+	for i, s := range slices.Backward(all) {
+		if time.Since(s.at) >= storedWithin {
+			return all[i:], s.applied
+		}
+	}
+	return all, 0
 }
 
 // compareStates requires that replicas with the same applied index have the same rows.

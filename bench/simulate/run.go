@@ -79,6 +79,7 @@ type run struct {
 
 	inspecting wake.Mutex
 	checked    map[replica]uint64       // the last index that checkLogs has read
+	recent     map[replica][]sighting   // beyond the fault model, the applied indexes that checkLogs has seen
 	terms      map[shard.GroupID]uint64 // the highest applied ones
 
 	mu        sync.Mutex // guards what follows
