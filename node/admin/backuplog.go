@@ -100,15 +100,14 @@ func (a *Archives) collect(ctx context.Context, ask tail.Ask) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	// The position is linearizable, so it covers every entry that a backup has read from this history.
-	if position < ask.After && c.Router.Level() >= fsm.Level6 {
-		return nil, raftgroup.ErrForked
-	}
 	if position == ask.After && (ask.TermNS == nil || c.Router.Level() < fsm.Level6) { // older nodes keep no history to compare
 		return (&tail.Segment{Group: ask.Group, After: ask.After, Last: ask.After, Term: ask.Term, Current: true}).Encode(), nil
 	}
-	if position == ask.After || ask.Bytes == 0 {
-		slices.Reverse(sources) // there are no entries to read, and the leader need not catch up first
+	if position <= ask.After || ask.Bytes == 0 { // there are no entries to read, and the leader need not catch up first
+		leader, _ := c.Router.FindLeader(ctx, ask.Group)
+		if i := slices.Index(sources, leader); i > 0 {
+			sources[0], sources[i] = leader, sources[0]
+		}
 	}
 	call := logCall{ask, position}
 	var cut error
@@ -144,6 +143,9 @@ func (a *Archives) readLog(ctx context.Context, call logCall) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, copyWait)
 	defer cancel()
 	host := a.copies.Host
+	if call.Position < call.After && host.EndsBefore(ctx, call.Group, call.After) {
+		return nil, raftgroup.ErrForked
+	}
 	// Also wait until the replica has applied the index call.After. Otherwise a backup that is ahead of the cluster would be told that the
 	// backup is up to date.
 	if err := host.WaitApplied(ctx, call.Group, max(call.Position, call.After)); err != nil {

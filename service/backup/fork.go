@@ -93,9 +93,9 @@ func (e logEnd) contradicts(other logEnd) bool {
 	return false
 }
 
-// isBehind reports whether a backup lacks log entries that another one has.
+// isBehind reports whether a backup lacks log entries that another one has. It must have all Raft groups of the other.
 func (e logEnd) isBehind(other logEnd) bool {
-	return slices.ContainsFunc(other.groups, func(s section) bool { return int(s.Group) > len(e.groups) || e.groups[s.Group-1].Last < s.Last })
+	return slices.ContainsFunc(other.groups, func(s section) bool { return e.groups[s.Group-1].Last < s.Last })
 }
 
 // incrementEnd returns the position of the incremental backup with an index in the catalog. It is zero if there is none, or if it is damaged.
@@ -192,12 +192,18 @@ func (p *Repository) continues(ctx context.Context, src Source, level uint32, en
 func (t *fullBackup) forkOf(ctx context.Context, f *Full, latest []logEnd) (*Fork, error) {
 	end := f.logEnd()
 	for _, earlier := range latest {
-		if end.contradicts(earlier) || end.isBehind(earlier) {
+		if end.contradicts(earlier) || len(end.groups) < len(earlier.groups) {
 			return &Fork{earlier, end}, nil
 		}
-		// Within one term, the comparison above is conclusive. Only the nodes know when an earlier term ended.
-		olderTerms := slices.DeleteFunc(slices.Clone(earlier.groups), func(s section) bool { return s.Term == end.groups[s.Group-1].Term })
-		continues, err := t.continues(ctx, t.src, f.Level, olderTerms)
+		// Only the nodes know when an earlier term ended, and whether a snapshot is behind only by entries without commands.
+		doubtful := slices.DeleteFunc(slices.Clone(earlier.groups), func(s section) bool {
+			now := &end.groups[s.Group-1]
+			return s.Term == now.Term && s.Last <= now.Last
+		})
+		continues, err := t.continues(ctx, t.src, f.Level, doubtful)
+		if end.isBehind(earlier) && (err != nil || fsm.Level(f.Level) < fsm.Level7) { // nodes of 0.8.0 and earlier wait for the missing entries
+			return &Fork{earlier, end}, nil
+		}
 		if err != nil {
 			return nil, err
 		}

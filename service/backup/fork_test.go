@@ -3,11 +3,13 @@ package backup
 import (
 	"context"
 	"fmt"
+	"io"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/service/backup/tail"
 )
 
 // Two backups of one Raft group end at various terms and indexes, and the nodes know whether the earlier one is in their history.
@@ -26,6 +28,8 @@ func TestForkIsFoundWhetherCloneIsAheadOrBehind(t *testing.T) {
 		{at(3, 10, 7), 7, false},
 		{at(3, 20, 7), 7, false},
 		{at(4, 20, 9), 7, false},
+		{at(3, 9, 7), 7, false}, // the nodes have entry 10, which has no commands
+		{at(2, 9, 6), 7, false},
 		{at(3, 5, 7), 7, true},
 		{at(3, 5, 8), 8, true},
 		{at(3, 20, 8), 8, true},
@@ -34,7 +38,7 @@ func TestForkIsFoundWhetherCloneIsAheadOrBehind(t *testing.T) {
 		{at(4, 5, 9), 8, true},
 		{at(4, 20, 9), 8, true},
 	} {
-		run := &fullBackup{Repository: s.Repository, src: termSource{s.Cluster, tt.startOfTerm}}
+		run := &fullBackup{Repository: s.Repository, src: endingSource{termSource{s.Cluster, tt.startOfTerm}, tt.later.Groups[0].Index + 1}}
 		if fork := must(run.forkOf(t.Context(), tt.later, []logEnd{earlier.logEnd()})); (fork != nil) != tt.isFork {
 			t.Errorf("%+v: the fork is %v", tt.later.Groups[0], fork)
 		}
@@ -121,4 +125,17 @@ func TestUnrecordedForksAreReported(t *testing.T) {
 			t.Errorf("%s: a restore warns of %q", order, pt.Warnings())
 		}
 	}
+}
+
+// endingSource is a cluster whose logs end at an index.
+type endingSource struct {
+	Source
+	last uint64
+}
+
+func (s endingSource) Log(ctx context.Context, ask tail.Ask, to io.Writer) error {
+	if ask.After > s.last {
+		return chat.E("read log", chat.Conflict, "the log ends earlier", nil)
+	}
+	return s.Source.Log(ctx, ask, to)
 }

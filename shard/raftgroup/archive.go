@@ -1,6 +1,7 @@
 package raftgroup
 
 import (
+	"context"
 	"errors"
 	"math"
 	"time"
@@ -78,6 +79,17 @@ var (
 	ErrForked = chat.E("read log", chat.Conflict, "the backup contains Raft log entries that this cluster does not have, "+
 		"so a data directory must have been rolled back or cloned: use a new backup destination, or take a full backup if this cluster is the real one", nil)
 )
+
+// EndsBefore reports whether this node leads g, and its log ends before an index. No replica of this history has applied that index then.
+// Comparing applied indexes would not prove that, because a snapshot advances a replica's index past entries without commands.
+func (h *Host) EndsBefore(ctx context.Context, g shard.GroupID, index uint64) bool {
+	gr := h.group(g)
+	if gr == nil || h.ReadIndex(ctx, g) != nil {
+		return false
+	}
+	r := gr.raft.Load()
+	return r != nil && r.LastIndex() < index
+}
 
 // ReadLog calls the function `visit` for each batch that the local replica of g has applied after the given entry. It
 // stops when `visit` returns false. The function `visit` may retain the batch. The result `last` is the last entry that

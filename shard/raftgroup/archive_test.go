@@ -77,3 +77,23 @@ func TestLogIsKeptForABackup(t *testing.T) {
 		}
 	}
 }
+
+// A follower that has taken a snapshot can report a higher applied index than the leader, up to the end of the leader's log.
+func TestOnlyTheEndOfTheLeadersLogProvesAFork(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 3, testConfig())
+	c.boot(1)
+	c.put(1, "last command")
+	leader := c.leader(1)
+	r := leader.host.group(1).raft.Load()
+	must(t, leader.host.group(1).appendEmpty(r, 0))
+	last := r.LastIndex()
+	if applied := leader.host.Applied(1); applied >= last {
+		t.Fatalf("the leader has applied %d of %d entries, but the barrier should not count", applied, last)
+	}
+	for _, m := range c.nodes {
+		if m.host.EndsBefore(t.Context(), 1, last) || m.host.EndsBefore(t.Context(), 1, last+100) != (m == leader) {
+			t.Errorf("%s is wrong about the end of the log; the leader is %s", m.id, leader.id)
+		}
+	}
+}
