@@ -201,7 +201,8 @@ func (t *fullBackup) forkOf(ctx context.Context, f *Full, latest []logEnd) (*For
 			return s.Term == now.Term && s.Last <= now.Last
 		})
 		continues, err := t.continues(ctx, t.src, f.Level, doubtful)
-		if end.isBehind(earlier) && (err != nil || fsm.Level(f.Level) < fsm.Level7) { // nodes of 0.8.0 and earlier wait for the missing entries
+		answered := err == nil && fsm.Level(f.Level) >= fsm.Level7
+		if !answered && end.isBehind(earlier) { // nodes of 0.8.0 and earlier wait for missing entries until the request times out
 			return &Fork{earlier, end}, nil
 		}
 		if err != nil {
