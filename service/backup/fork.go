@@ -9,6 +9,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/humanize"
 	"github.com/chatnode/chatnode/service/backup/tail"
 )
 
@@ -201,9 +202,9 @@ func (t *fullBackup) forkOf(ctx context.Context, f *Full, latest []logEnd) (*For
 			return s.Term == now.Term && s.Last <= now.Last
 		})
 		continues, err := t.continues(ctx, t.src, f.Level, doubtful)
-		answered := err == nil && fsm.Level(f.Level) >= fsm.Level7
-		if !answered && end.isBehind(earlier) { // nodes of 0.8.0 and earlier wait for missing entries until the request times out
-			return &Fork{earlier, end}, nil
+		if err != nil && end.isBehind(earlier) { // nodes of 0.8.0 wait for missing entries until the request times out
+			t.o.Note("cannot check whether this backup continues " + earlier.name + ": " + humanize.Reason(err))
+			continue
 		}
 		if err != nil {
 			return nil, err

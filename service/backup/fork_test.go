@@ -43,6 +43,12 @@ func TestForkIsFoundWhetherCloneIsAheadOrBehind(t *testing.T) {
 			t.Errorf("%+v: the fork is %v", tt.later.Groups[0], fork)
 		}
 	}
+
+	behind := at(3, 9, 0)
+	behind.Level = 5 // at which the nodes cannot be asked
+	if fork := must((&fullBackup{Repository: s.Repository}).forkOf(t.Context(), behind, []logEnd{earlier.logEnd()})); fork != nil {
+		t.Errorf("being behind counts as a fork: %v", fork)
+	}
 }
 
 // A clone takes a full backup between those of production, and both try to go on with incremental backups.
