@@ -58,6 +58,9 @@ func TestDriver(t *testing.T) {
 	}
 
 	const button, farButton = `<button id=go>Go</button>`, `<p style="height: 2000px"></p><button id=go>Go</button>`
+	// A CSS animation would not do: on a busy machine, two frames can show the same moment of it.
+	const moveInEachFrame = `<img src="data:," onerror="(function move(b, x) {
+		b.style.marginLeft = x % 300 + 'px'; if (b.isConnected) requestAnimationFrame(() => move(b, x + 1)) })(go, 0)">`
 	for html, obstacle := range map[string]string{
 		button + button:                          "2 visible and enabled",
 		`<button disabled>Go</button>`:           "0 visible and enabled",
@@ -66,12 +69,12 @@ func TestDriver(t *testing.T) {
 		`<div hidden>` + button:                  "0 visible and enabled",
 		`<div style="opacity: 0">` + button:      "transparent",
 
-		`<div style="height: 50px; overflow: hidden">` + farButton:                                                 "the pointer hits",
-		`<style>@keyframes a { to { margin: 300px } } button { animation: a 9s linear infinite }</style>` + button: "moving",
-		`<style>body:hover::after { content: ""; position: fixed; inset: 0 }</style>` + button:                     "the pointer hits",
+		`<div style="height: 50px; overflow: hidden">` + farButton:                             "the pointer hits",
+		button + moveInEachFrame:                                                               "moving",
+		`<style>body:hover::after { content: ""; position: fixed; inset: 0 }</style>` + button: "the pointer hits",
 	} {
 		show(html)
-		run[bool](p, `driver.until(() => document.getAnimations().every((a) => a.currentTime > 0))`) // an animation may start a few frames late
+		run[bool](p, `driver.until(() => !document.images.length || !!go.style.marginLeft)`) // the movement starts with the image's error
 		p.isObstructed(`person.press("button")`, obstacle)
 		wantEvents(html, "")
 		show(`<div style="height: 50px; overflow: auto">` + farButton)
