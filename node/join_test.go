@@ -132,7 +132,7 @@ func TestUnreachedMemberWarns(t *testing.T) {
 	}
 }
 
-// TestPreflight checks that one error names all that is missing, and advises a new secret only where no cluster has one yet.
+// TestPreflight checks that one error names every missing setting, and advises a new secret only where no cluster has one yet.
 func TestPreflight(t *testing.T) {
 	for _, tt := range []struct {
 		name         string

@@ -8,7 +8,7 @@ import (
 	"github.com/chatnode/chatnode/bench"
 )
 
-// comparison sets the main figures of a run beside those of the baseline.
+// comparison compares the main figures of a run with those of the baseline.
 type comparison struct {
 	Verdict string
 	Table   table

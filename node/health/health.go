@@ -146,7 +146,7 @@ func (v *View) Rank(nodes []shard.NodeID) {
 	slices.SortStableFunc(nodes, func(a, b shard.NodeID) int { return cmp.Compare(cost(a), cost(b)) })
 }
 
-// Abandons reports whether this node is slow, and should therefore give its leaderships away now.
+// Abandons reports whether this node is slow, and should therefore transfer the leadership of its groups now.
 func (v *View) Abandons() bool { return v.current.Load().abandons }
 
 // SelfTest reports whether the node should exercise its disk and its links to the witnesses. A node that leads nothing may have no other work

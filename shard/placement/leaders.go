@@ -48,7 +48,7 @@ func (p *planner) preferred(id shard.NodeID) bool {
 	return p.v.Map.PreferredZone != "" && p.zones[id] == p.v.Map.PreferredZone
 }
 
-// welcomesLeaders reports whether a node should get leaderships that could as well stay where they are.
+// welcomesLeaders reports whether a node may become a leader through rebalancing.
 func (p *planner) welcomesLeaders(id shard.NodeID) bool {
 	n := p.v.Nodes[id]
 	unproven := n.Health.Probation || n.Unsteady && p.preferred(id)

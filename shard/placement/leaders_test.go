@@ -29,7 +29,7 @@ func (s *sim) spread(change func(*View)) map[shard.NodeID]int {
 	return nil
 }
 
-// The zone c, with the nodes n02 and n05, is preferred. Each of them leads all that it can, unless something is wrong with it.
+// The zone c, with the nodes n02 and n05, is preferred. Each of them leads every group that it can, unless something is wrong with it.
 func TestPreferredZoneLeadsWhileItIsHealthy(t *testing.T) {
 	const groups = 12
 	for name, fault := range map[string]func(*NodeView){

@@ -17,7 +17,7 @@ type View struct {
 // NodeView is the last known status of a node.
 type NodeView struct {
 	Up       bool
-	Ending   bool                     // the node is running, but gives its leaderships away
+	Ending   bool                     // the node is running, but is handing over the groups that it leads
 	Unsteady bool                     // it has failed recently; only the [Loop] knows this
 	DownFor  time.Duration            // time since the node last responded
 	Runs     map[shard.GroupID]uint64 // the applied index of each replica on the node

@@ -106,7 +106,7 @@ func (g *group) awaitLost(ctx context.Context) {
 }
 
 // successor is the voter that is furthest and in contact, of those that have not declined. It is slow or draining only if there is no other,
-// and this node cannot stay the leader. Two draining nodes would otherwise pass their leaderships back and forth.
+// and this node cannot stay the leader. Two draining nodes would otherwise pass the leadership back and forth.
 func (g *group) successor(r *raft.Raft, declined []shard.NodeID) shard.NodeID {
 	avoided := g.host.deps.Avoided
 	best := g.furthest(r, func(id shard.NodeID) bool { return slices.Contains(declined, id) || avoided != nil && avoided(id) })
