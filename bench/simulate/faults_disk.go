@@ -139,6 +139,7 @@ func (x *injection) during(p *place, hook func(op simdisk.Op, path string) (acte
 // noSpace acts like an exhausted quota, which the free space does not show.
 func noSpace(x *injection, p *place) error {
 	x.note("the writes of %s fail with ENOSPC", p.ID())
+	x.lackedSpace.Store(true)
 	return x.during(p, func(op simdisk.Op, path string) (bool, error) {
 		if op != simdisk.Write || isPebbleLog(path) {
 			return false, nil
@@ -157,6 +158,7 @@ func full(x *injection, p *place) error {
 
 func (x *injection) fillDisk(p *place, free int64) (heal func()) {
 	x.note("the disk of %s has %d bytes free", p.ID(), free)
+	x.lackedSpace.Store(true)
 	p.change(func() { p.fillers++ })
 	p.Disk().SetFree(free)
 	return func() {

@@ -153,7 +153,7 @@ func (p *place) beforeLogSync(fn func()) (remove func()) {
 
 // runIdle deletes old messages, sometimes disturbs their purge, and then lets the cluster rest. During a second purge, clients only read.
 func (r *run) runIdle(ctx context.Context) {
-	if r.injected("full")+r.injected("enospc") > 0 {
+	if r.lackedSpace.Load() {
 		mono.Sleep(ctx, 30*time.Second) // compactions pause for this long after a lack of space
 	}
 	r.cluster.Note("PHASE", "delete old messages, rest, and then only read")

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/chatnode/chatnode/bench/workload"
@@ -76,6 +77,7 @@ type run struct {
 	acknowledged chan struct{}      // wakes a fault that is waiting for the next acknowledgment
 	backups      *backup.Repository // may be nil
 	receiver     *receiver          // may be nil
+	lackedSpace  atomic.Bool        // a fault has filled a disk, or failed a write with ENOSPC
 
 	inspecting wake.Mutex
 	checked    map[replica]uint64       // the last index that checkLogs has read
