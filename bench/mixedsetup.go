@@ -96,7 +96,7 @@ func (u *mixedUser) signUp(ctx context.Context, web *http.Client) error {
 	if err := admin.Call(ctx, http.MethodPost, node.URL+"/v1/admin/users", map[string]any{"user": u.id, "ticket": true}, &created); err != nil {
 		return err
 	}
-	u.account = &client.Account{Addresses: []string{u.url}}
+	u.account = &client.Account{Addresses: []string{u.url}, HTTP: t.HTTP} // only this client reaches nodes in network namespaces
 	return anonymous.Call(ctx, http.MethodPost, u.url+"/v1/ticket", created, &u.account.Grant)
 }
 
