@@ -173,7 +173,13 @@ func Run(tb testing.TB, args ...string) (stdout, stderr string, code int) {
 // RunBinary is Run for another binary than the one under test.
 func RunBinary(tb testing.TB, bin string, args ...string) (stdout, stderr string, code int) {
 	tb.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), Patience)
+	return RunWithin(tb, Patience, bin, args...)
+}
+
+// RunWithin is like [RunBinary] for a command that may take longer than [Patience].
+func RunWithin(tb testing.TB, limit time.Duration, bin string, args ...string) (stdout, stderr string, code int) {
+	tb.Helper()
+	ctx, cancel := context.WithTimeout(context.Background(), limit)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, bin, args...)
 	var out, errs bytes.Buffer

@@ -27,7 +27,8 @@ func TestMostGroups(t *testing.T) {
 		began = time.Now()
 	}
 	run := func(args ...string) string {
-		out, errs, code := clustertest.Run(t, args...)
+		// A restore of this many groups takes minutes while the tests of other packages use the disk.
+		out, errs, code := clustertest.RunWithin(t, 10*time.Minute, clustertest.Binary(t), args...)
 		if code != 0 {
 			t.Fatalf("%q: code %d: %s%s", args, code, out, errs)
 		}
