@@ -13,6 +13,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/meta"
 	"github.com/chatnode/chatnode/internal/backoff"
+	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/shard"
 )
@@ -212,7 +213,7 @@ func (l *Loop) look(ctx context.Context, m *shard.Map, now time.Time) *View {
 	reports := make([]report, len(m.Nodes))
 	var wg sync.WaitGroup
 	for i := range m.Nodes {
-		wg.Go(func() { reports[i].status, reports[i].err = l.cluster.Status(ctx, m.Nodes[i].ID) })
+		wg.Go(func() { reports[i].status, reports[i].err = l.status(ctx, m.Nodes[i].ID) })
 	}
 	wg.Wait()
 	if l.seen == nil {
@@ -247,6 +248,18 @@ func (l *Loop) look(ctx context.Context, m *shard.Map, now time.Time) *View {
 		}
 	}
 	return v
+}
+
+// status asks a node for its status. A node that has joined since the last round is probably still starting, so status asks it again until
+// ctx is done. Otherwise the cluster would count it as failed, and leave it without replicas for another round.
+func (l *Loop) status(ctx context.Context, id shard.NodeID) (shard.NodeStatus, error) {
+	justJoined := l.seen != nil && l.seen[id].IsZero()
+	for {
+		status, err := l.cluster.Status(ctx, id)
+		if err == nil || !justJoined || !mono.Sleep(ctx, l.cfg.Busy) {
+			return status, err
+		}
+	}
 }
 
 // steadyFor is how long a node of the preferred zone must work after a failure before leaders return to it. It doubles with each relapse.

@@ -137,6 +137,32 @@ func TestLoopGrowsACluster(t *testing.T) {
 	})
 }
 
+// A node is in the map before it has started. It must get its replicas in the round that first sees it.
+func TestLoopAwaitsANewNode(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		c := &simCluster{s: newSim(t, 7, 1), leads: true, running: map[shard.GroupID]int{}}
+		l, err := New(DefaultConfig(), c, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := l.Round(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		c.s.join("n01", "")
+		c.s.up["n01"] = false
+		time.AfterFunc(200*time.Millisecond, func() {
+			c.mu.Lock()
+			defer c.mu.Unlock()
+			c.s.up["n01"] = true
+		})
+		_, err = l.Round(t.Context())
+		if g := c.s.m.Groups[shard.Meta]; err != nil || !g.Has("n01") {
+			t.Errorf("the meta group has the replicas %v: %v", g.Replicas, err)
+		}
+	})
+}
+
 // refusing is a cluster whose map cannot be changed.
 type refusing struct{ *simCluster }
 
