@@ -18,8 +18,10 @@ const (
 	spareCoresMin = 0.2
 	largeEntry    = 8 // commands; a limit of 40 doubles the latency of requests at half of peak load
 
-	// A process is overloaded while this many goroutines per core are waiting to run, on average.
-	runQueueMax = 8
+	// A process is overloaded while this many goroutines per core are waiting to run, on average, and it has less than a share of its cores
+	// to spare. A burst makes the queue just as long, but leaves idle time in its own sample or in the one before.
+	runQueueMax   = 8
+	spareShareMin = 1.0 / 8
 )
 
 // DelayMax is the highest result of [Budget.Delay].
@@ -46,6 +48,7 @@ type load struct {
 	spent        float64 // seconds, by all jobs
 
 	foreground float64 // cores that the process uses for anything but jobs
+	exhausted  bool    // the process had less than spareShareMin
 	mostlyJobs bool    // jobs use over a quarter of the cores, and everything else less
 	share      float64 // cores that the jobs share while users are served
 	delay      time.Duration
@@ -149,15 +152,18 @@ func (b *Budget) sample(last *load) *load {
 	l.foreground = used - 1.4*jobs // garbage collection adds to the cost of jobs
 	l.mostlyJobs = jobs > cores/4 && l.foreground < cores/4
 
-	l.delay = max(last.delay-elapsed, 0)
-	if rate(l.usage.Queued-last.usage.Queued) > runQueueMax*cores {
-		l.delay = min(last.delay+2*sampleEvery, DelayMax) // in fixed steps, because one pause of the process is no overload
-	}
-
 	spare := cores - used
 	if l.usage.Idle > 0 {
 		spare = min(spare, rate(l.usage.Idle-last.usage.Idle))
 	}
+	l.exhausted = spare < spareShareMin*cores
+
+	l.delay = max(last.delay-elapsed, 0)
+	longerThanBurst := l.exhausted && (last.exhausted || elapsed >= 2*sampleEvery)
+	if longerThanBurst && rate(l.usage.Queued-last.usage.Queued) > runQueueMax*cores {
+		l.delay = min(last.delay+2*sampleEvery, DelayMax) // in fixed steps, because one pause of the process is no overload
+	}
+
 	commands, entries := b.commands.Swap(0), b.entries.Swap(0)
 	if spare > spareCoresMin || commands <= largeEntry*entries && l.delay <= DelayMax/2 && !late {
 		l.share = max(cores/4, (spare+jobs)/2)

@@ -76,41 +76,50 @@ func TestShares(t *testing.T) {
 	}
 }
 
-// queuing is a CPU whose run queue the test fills.
-type queuing struct {
+// scripted is a CPU whose readings the test advances.
+type scripted struct {
 	Virtual
-	seconds float64
+	usage Usage
 }
 
-func (c *queuing) Usage() Usage { return Usage{Cores: 2, Queued: c.seconds} }
+func (c *scripted) Usage() Usage { return c.usage }
 
+// A long run queue is an overload only while no CPU time is left, whether this process or another one uses it.
 func TestDelayFollowsTheRunQueue(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		cpu := new(queuing)
-		b := New(cpu)
-		for _, step := range []struct {
-			name       string
-			goroutines float64
-			each       time.Duration
-			samples    int
-			want       time.Duration
-			overloaded bool
-		}{
-			{"a busy process", runQueueMax, sampleEvery, 50, 0, false},
-			{"one long pause", 1000, time.Minute, 1, 2 * sampleEvery, false},
-			{"a surge", 100, sampleEvery, 50, DelayMax, true},
-			{"its end", 1, DelayMax, 1, 0, false},
-		} {
-			for range step.samples {
-				time.Sleep(step.each)
-				cpu.seconds += step.goroutines * step.each.Seconds()
-				b.Delay()
+	type sample struct{ goroutines, used, idle float64 }
+	busy, quiet, surge := sample{runQueueMax, 2, 0}, sample{1, 0.1, 1.9}, sample{100, 2, 0}
+	for name, tt := range map[string]struct {
+		pattern []sample // is repeated
+		each    time.Duration
+		repeats int
+		want    time.Duration
+	}{
+		"a busy process":                  {[]sample{busy}, sampleEvery, 50, 0},
+		"one long pause":                  {[]sample{busy, {1000, 0, 0}}, time.Minute, 1, 2 * sampleEvery},
+		"a burst in every sample":         {[]sample{{100, 1.2, 0.6}}, sampleEvery, 50, 0},
+		"bursts that fill a whole sample": {[]sample{{100, 1, 1}, surge, {100, 1, 1}, quiet}, sampleEvery, 50, 0},
+		"a surge":                         {[]sample{surge}, sampleEvery, 50, DelayMax},
+		"a surge on a shared machine":     {[]sample{{100, 0.5, 0}}, sampleEvery, 50, DelayMax},
+		"a surge on a large machine":      {[]sample{{100, 2, 30}}, sampleEvery, 50, DelayMax},
+		"the end of a surge":              {append(slices.Repeat([]sample{surge}, 50), quiet), DelayMax, 1, 0},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			cpu := &scripted{usage: Usage{Cores: 2, Idle: 1}}
+			b := New(cpu)
+			for _, s := range slices.Repeat(tt.pattern, tt.repeats) {
+				time.Sleep(tt.each)
+				cpu.usage.Queued += s.goroutines * tt.each.Seconds()
+				cpu.usage.Used += s.used * tt.each.Seconds()
+				cpu.usage.Idle += s.idle * tt.each.Seconds()
+				if b.Delay() > tt.want && tt.pattern[0] != surge {
+					t.Errorf("%s: the delay rose to %v", name, b.Delay())
+				}
 			}
-			if b.Delay() != step.want || b.Overloaded() != step.overloaded {
-				t.Errorf("after %s, the delay is %v, and overloaded is %v", step.name, b.Delay(), b.Overloaded())
+			if b.Delay() != tt.want || b.Overloaded() != (tt.want == DelayMax) {
+				t.Errorf("%s: the delay is %v, and overloaded is %v", name, b.Delay(), b.Overloaded())
 			}
-		}
-	})
+		})
+	}
 }
 
 // With one processor, all goroutines but one are waiting at any time, however slow the machine is.

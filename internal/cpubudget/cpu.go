@@ -39,7 +39,8 @@ func (OS) Usage() Usage {
 	for i, n := range waits.Counts {
 		seconds += sampledOneIn * float64(n) * max(waits.Buckets[i], 0)
 	}
-	return Usage{Cores: float64(runtime.GOMAXPROCS(0)), Used: cputime.Used().Seconds(), Idle: cputime.Idle().Seconds(), Queued: seconds}
+	cores := min(float64(runtime.GOMAXPROCS(0)), cputime.Quota())
+	return Usage{Cores: cores, Used: cputime.Used().Seconds(), Idle: cputime.Idle().Seconds(), Queued: seconds}
 }
 
 // Time implements [CPU].

@@ -5,10 +5,11 @@ import (
 	"math"
 	"os"
 	"path"
-	"slices"
 	"strconv"
 	"strings"
 	"syscall"
+
+	"github.com/chatnode/chatnode/internal/cgroup"
 )
 
 func detect() int64 {
@@ -23,33 +24,16 @@ func detect() int64 {
 	return least
 }
 
-// cgroupLimit returns the lowest memory limit of the process's cgroup and its ancestors. A container may see its own cgroup as the root.
+// cgroupLimit returns the lowest memory limit of the process's cgroup and its ancestors.
 func cgroupLimit(root fs.FS) int64 {
 	least := int64(math.MaxInt64)
-	walk := func(mount, group, file string) {
-		for group = path.Clean("/" + group); ; group = path.Dir(group) {
-			b, _ := fs.ReadFile(root, path.Join(mount, group, file))
+	for _, dir := range cgroup.Dirs(root, "memory") {
+		for _, file := range []string{"memory.limit_in_bytes", "memory.max", "memory.high"} { // above the last, the kernel throttles the process
+			b, _ := fs.ReadFile(root, path.Join(dir, file))
 			if n, err := strconv.ParseInt(strings.TrimSpace(string(b)), 10, 64); err == nil && n > 0 { // "max" means no limit
 				least = min(least, n)
 			}
-			if group == "/" {
-				return
-			}
 		}
 	}
-	var v1, v2 string
-	groups, _ := fs.ReadFile(root, "proc/self/cgroup") // without it, only the root is checked
-	for line := range strings.Lines(string(groups)) {
-		switch f := strings.SplitN(strings.TrimSpace(line), ":", 3); {
-		case len(f) < 3:
-		case f[1] == "":
-			v2 = f[2]
-		case slices.Contains(strings.Split(f[1], ","), "memory"):
-			v1 = f[2]
-		}
-	}
-	walk("sys/fs/cgroup/memory", v1, "memory.limit_in_bytes")
-	walk("sys/fs/cgroup", v2, "memory.max")
-	walk("sys/fs/cgroup", v2, "memory.high") // above it, the kernel throttles the process
 	return least
 }

@@ -73,7 +73,7 @@ func TestOverloadPostponesNotifications(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := withoutLeader(t)
-		w.change = func(d *Deps) { d.CPU = cpubudget.New(cpubudget.Virtual{Cores: 2, Queued: 1000}) }
+		w.change = func(d *Deps) { d.CPU = cpubudget.New(cpubudget.Virtual{Cores: 2, Used: 2, Queued: 1000}) }
 		w.start()
 		w.wait(20 * time.Second)
 		w.say("tea", "ann")

@@ -18,7 +18,7 @@ import (
 )
 
 func overloadedBudget() *cpubudget.Budget {
-	b := cpubudget.New(cpubudget.Virtual{Cores: 2, Queued: 1000})
+	b := cpubudget.New(cpubudget.Virtual{Cores: 2, Used: 2, Queued: 1000})
 	for b.Delay() < cpubudget.DelayMax {
 		time.Sleep(time.Second)
 	}
