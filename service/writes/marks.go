@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"maps"
+	"math"
+	"math/rand/v2"
 	"slices"
 	"sync"
 	"time"
@@ -21,18 +23,20 @@ import (
 )
 
 const (
-	marksEvery   = time.Second      // the minimum interval between two batches for one Raft group
-	marksWait    = 10 * time.Second // the timeout for proposing a batch
-	markItemsMax = 2000             // the maximum number of pending updates per Raft group
+	marksEvery    = time.Second      // the interval between two batches for one Raft group
+	marksWait     = 10 * time.Second // the timeout for proposing a batch
+	markItemsMany = 32               // from this size on, a group's batches keep to a phase of their own; see [markBatch.wait]
+	markItemsMax  = 2000             // the maximum number of pending updates per Raft group
 )
 
-// Marks batches the read position updates of all users on a node. It proposes at most one batch per Raft group per second.
+// Marks batches the read position updates of all users on a node. It proposes one batch per Raft group and second.
 type Marks struct {
 	// Presence determines whose delivery receipts other users may see. If it is nil, all are visible. Set it before the first call
 	// to Write.
 	Presence *presence.Tracker
 
 	backend Backend
+	phase   time.Duration // differs between nodes
 
 	mu     sync.Mutex // guards groups and their batches
 	groups map[shard.GroupID]*markBatch
@@ -43,7 +47,23 @@ type markBatch struct {
 	items   map[markKey]conv.MarkItem
 	done    []func(error)
 	sent    time.Time // when the last batch was proposed
-	planned bool      // whether the next batch is scheduled
+	large   bool      // whether the last batch had markItemsMany
+	phase   time.Duration
+	planned bool // whether the next batch is scheduled
+}
+
+// wait returns the time until the next batch. Each read position causes a response and a list update, so messages would queue behind the
+// large batches of all groups if those were applied together. They are therefore spread over the interval.
+func (b *markBatch) wait(now time.Time) time.Duration {
+	if since := now.Sub(b.sent); !b.large || since >= marksEvery {
+		return marksEvery - since
+	}
+	return now.Add(-b.phase).Truncate(marksEvery).Add(b.phase + marksEvery).Sub(now)
+}
+
+// phaseOf returns a time within the interval. Steps of the golden ratio spread any number of groups evenly.
+func (w *Marks) phaseOf(g shard.GroupID) time.Duration {
+	return (w.phase + time.Duration(float64(g)*math.Phi*float64(marksEvery))) % marksEvery
 }
 
 type markKey struct {
@@ -53,7 +73,7 @@ type markKey struct {
 
 // NewMarks returns a Marks. The WebSocket and HTTP APIs of a node share one.
 func NewMarks(b Backend) *Marks {
-	return &Marks{backend: b, groups: make(map[shard.GroupID]*markBatch)}
+	return &Marks{backend: b, phase: rand.N(marksEvery), groups: make(map[shard.GroupID]*markBatch)}
 }
 
 // Write stores a user's read positions, and calls the callback `done` from any goroutine when all of them are committed. It may modify the
@@ -128,7 +148,7 @@ func (w *Marks) add(g shard.GroupID, user chat.UserID, marks []wire.Mark, done f
 	defer w.mu.Unlock()
 	b := w.groups[g]
 	if b == nil {
-		b = &markBatch{items: make(map[markKey]conv.MarkItem)}
+		b = &markBatch{items: make(map[markKey]conv.MarkItem), phase: w.phaseOf(g)}
 		w.groups[g] = b
 	}
 	if len(b.items)+len(marks) > markItemsMax || len(b.done) >= markItemsMax {
@@ -147,7 +167,7 @@ func (w *Marks) add(g shard.GroupID, user chat.UserID, marks []wire.Mark, done f
 	b.done = append(b.done, done)
 	if !b.planned {
 		b.planned = true
-		time.AfterFunc(marksEvery-time.Since(b.sent), func() { w.send(b) })
+		time.AfterFunc(b.wait(time.Now()), func() { w.send(b) })
 	}
 	return true
 }
@@ -158,7 +178,7 @@ func (w *Marks) send(b *markBatch) {
 	items := slices.Collect(maps.Values(b.items))
 	done := b.done
 	clear(b.items)
-	b.done, b.sent, b.planned = nil, time.Now(), false
+	b.done, b.sent, b.large, b.planned = nil, time.Now(), len(items) >= markItemsMany, false
 	w.mu.Unlock()
 	parts := slices.Collect(slices.Chunk(items, conv.MarkItemsMax))
 	answered := afterAll(len(parts), func(err error) {
