@@ -72,6 +72,7 @@ type feedWatch struct {
 	list    uint64                       // the number of a filtered list, or 0; constant
 	rows    map[chat.ConvID]wire.FeedRow // pushed rows that have not been delivered yet
 	token   string                       // the latest pushed sync token
+	totals  *wire.Feed                   // the latest update without its rows, unless it has been delivered
 	lost    bool                         // updates may have been missed
 	rewound bool                         // the cluster was restored, so the rows are invalid
 	wake    wake.Signal
@@ -96,6 +97,7 @@ func (c *Client) onFeed(f *wire.Feed) {
 				w.rows[r.Conv] = r
 			}
 		}
+		w.totals = &wire.Feed{TotalUnread: f.TotalUnread, Partial: f.Partial}
 		if f.Token != "" && !w.lost { // if updates were missed, the new sync token would skip them
 			w.token = f.Token
 		}
@@ -116,6 +118,7 @@ func (c *Client) feedsLost() {
 // row's Kind is 0, the conversation's title, members, visibility and custom data are unchanged.
 //
 // Without q.Token, the first result is one page; use [Client.Feed] to read further pages. No change is ever omitted.
+// Every result has the current TotalUnread, and may have no rows if only that has changed.
 // A set of changes may span several results, and only the last of those results has a Token. If the server is
 // restored from a backup, the iterator ends with a [RewoundError]. Up to [wire.FeedListsMax] watches can have a filter.
 func (c *Client) WatchFeed(ctx context.Context, q FeedQuery) iter.Seq2[wire.Feed, error] {
@@ -206,15 +209,17 @@ func (c *Client) watchLive(ctx context.Context, w *feedWatch, q *FeedQuery, part
 		case <-w.wake:
 		}
 		c.mu.Lock()
-		f, lost := wire.Feed{Rows: slices.Collect(maps.Values(w.rows))}, w.lost
+		f, rows, lost := w.totals, slices.Collect(maps.Values(w.rows)), w.lost
 		if w.token != "" && !partial {
 			q.Token = w.token
 		}
 		clear(w.rows)
-		w.token, w.lost = "", false
+		w.token, w.totals, w.lost = "", nil, false
 		c.mu.Unlock()
-		if len(f.Rows) > 0 && !yield(f, nil) {
-			return false
+		if f != nil && (len(rows) > 0 || !lost) {
+			if f.Rows = rows; !yield(*f, nil) {
+				return false
+			}
 		}
 		if lost {
 			return true
