@@ -16,6 +16,7 @@ import (
 	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/origin"
 	"github.com/chatnode/chatnode/internal/rtt"
+	"github.com/chatnode/chatnode/service/fanout"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
 	"github.com/chatnode/chatnode/service/writes"
 	"github.com/chatnode/chatnode/shard"
@@ -112,7 +113,7 @@ func (l *log) ReadEach(_ context.Context, parts []router.GroupRead, _ time.Durat
 func (l *log) Map() *shard.Map { return l.shards }
 
 // follow never notifies, as for a user who has no conversations.
-func (l *log) follow(chat.UserID, uint64, func(shard.GroupID)) (stop func()) { return func() {} }
+func (l *log) follow(chat.UserID, fanout.ListSubscription) (stop func()) { return func() {} }
 
 // tail tells of new entries; what they are is read.
 type tail struct {

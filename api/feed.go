@@ -14,6 +14,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/service/convlist"
+	"github.com/chatnode/chatnode/service/fanout"
 	"github.com/chatnode/chatnode/service/writes"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
@@ -77,7 +78,8 @@ func (s *Server) pollFeed(c *call, req *wire.FeedRequest, wait time.Duration) er
 	end := time.NewTimer(min(wait, s.tokenLife(c)))
 	defer end.Stop()
 	moved := wake.New()
-	defer s.deps.Follow(c.who.User, 0, func(shard.GroupID) { moved.Notify() })()
+	notify := func(shard.GroupID, *fanout.Update) { moved.Notify() }
+	defer s.deps.Follow(c.who.User, fanout.ListSubscription{Interest: fanout.Signals, Moved: notify})()
 	select {
 	case <-moved: // the first read covers an immediate notification
 	default:

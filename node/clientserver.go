@@ -90,7 +90,7 @@ func (n *base) startClientServer(ctx context.Context, client net.Listener, feeds
 	deps := &session.Deps{
 		Clock:   n.clock,
 		Email:   n.mailer != nil,
-		Backend: b, Marks: marks, Follow: n.follows.OpenAfter, Presence: n.present, Typing: n.typing, Verify: n.verifySocket,
+		Backend: b, Marks: marks, Follow: n.follows.OpenList, Presence: n.present, Typing: n.typing, Verify: n.verifySocket,
 		Registry: n.sessions, Writes: limits.writes, Accesses: accesses, Sharing: sharing, Node: string(n.self), Logger: n.log,
 		Sender: sender, Meter: n.metrics.Requests("ws"), Tracer: n.tracer, CPU: n.cpu, Shedder: queries.NewShedder(n.cpu, b),
 		Tails: func(id chat.ConvID, live bool, moved func()) session.Tail { return n.hub.OpenAndRead(id, live, moved) },

@@ -92,6 +92,7 @@ func (n *Node) openReplication(listener net.Listener) (_, _ net.Listener, err er
 	})
 	n.onStop("fan-out bus", n.bus.Close)
 	n.moves = fanout.NewMoves(ledGroups{n.host})
+	n.moves.SendUpdates(n.readUpdates)
 	n.startListIndex()
 	n.host.SetSink(func(g shard.GroupID) fsm.Sink {
 		if g == shard.Meta {
@@ -293,6 +294,14 @@ func (s feedSink) Marked(index uint64, id chat.ConvID, user chat.UserID, read, d
 // Delivered implements [fsm.FeedSink].
 func (s feedSink) Delivered(id chat.ConvID, user chat.UserID, read, delivered chat.Seq) {
 	s.Bus.Marked(id, reads.Mark{User: user, Read: read, Delivered: delivered})
+}
+
+// readUpdates implements [fanout.ReadLed]. An overloaded node reads none, because sessions combine signals while they are postponed.
+func (n *Node) readUpdates(g shard.GroupID, requests [][]byte) (responses [][]byte, slotSum uint64) {
+	if n.cpu.Delay() > 0 {
+		return nil, 0
+	}
+	return n.router.ReadLed(g, requests)
 }
 
 // ledGroups is the groups as [fanout.Moves] reads them.

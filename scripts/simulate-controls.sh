@@ -37,5 +37,6 @@ control ownclock clock 'timestamp|expired|token'
 control earlyactivate move 'lost|ack|phantom|doubled|fork|final_read'
 control indexskip bridge,transfer 'feed_lost|liveness' --list-index
 control indexearly slow-disk 'feed_lost' --list-index
+control updateskip kill-leader 'list_updates'
 control resend kill-leader 'scheduled_once' --scheduled
 echo "Every control was caught."

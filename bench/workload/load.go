@@ -48,6 +48,7 @@ type Workload struct {
 	byNode   []*client.Client // of the auditor, one bound to each node
 	guests   []*guest
 	readers  []*reader
+	mirrors  []*mirror
 	pairs    []*pair
 	sleepers []*sleeper
 	bans     *bans
@@ -60,6 +61,8 @@ type Workload struct {
 
 	reading   sync.WaitGroup // readers and watchers, which outlive Run
 	stopFeeds context.CancelFunc
+
+	stopMirrors func()
 
 	// The results of FinalReads.
 	finals []check.Final

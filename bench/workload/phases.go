@@ -19,6 +19,7 @@ const (
 	RuleFinalRead    check.Rule = "final_read"    // something cannot be read from every node
 	RuleSearch       check.Rule = "search"        // a search misses a message, or finds a deleted one
 	RuleChangeStream check.Rule = "change_stream" // the change stream differs from the final logs
+	RuleListUpdates  check.Rule = "list_updates"  // a conversation list that was built from updates differs from a fresh one
 )
 
 // Time limits of the final reads.
@@ -30,7 +31,7 @@ const (
 // Start connects the clients and creates the conversations. The cluster must be healthy. ctx limits only the setup.
 func Start(ctx context.Context, cfg Config, c Cluster, rec *check.Recorder) (*Workload, error) {
 	l := &Workload{
-		cfg: cfg, c: c, rec: rec, start: time.Now(), stopFeeds: func() {},
+		cfg: cfg, c: c, rec: rec, start: time.Now(), stopFeeds: func() {}, stopMirrors: func() {},
 		heads: map[string]uint64{}, written: map[string][]*written{}, samples: map[string][]*written{}, gone: map[string]bool{},
 	}
 	l.Operator = launch.Operator{
@@ -49,6 +50,7 @@ func Start(ctx context.Context, cfg Config, c Cluster, rec *check.Recorder) (*Wo
 		{l.has(Guests), l.newGuests},
 		{l.has(Pairs), l.newPairs},
 		{l.has(Bans), l.newBans},
+		{l.has(Feeds), l.newMirrors},
 		{l.has(Scheduled), l.newPlanners},
 		{l.has(Files), l.newSharers},
 		{l.has(Sleepers), l.newSleepers},
@@ -69,6 +71,7 @@ func Start(ctx context.Context, cfg Config, c Cluster, rec *check.Recorder) (*Wo
 // [Workload.FinalReads] or [Workload.Close].
 func (l *Workload) Run(ctx context.Context) {
 	l.startFeeds(context.WithoutCancel(ctx))
+	l.startMirrors(context.WithoutCancel(ctx))
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	for _, w := range l.workers {
@@ -177,6 +180,9 @@ func (l *Workload) FinalReads(ctx context.Context, intact bool) []check.Violatio
 	if len(l.readers) > 0 {
 		found.add(RuleFinalRead, l.finalFeeds(ctx))
 	}
+	if intact {
+		found.add(RuleListUpdates, l.finalMirrors(ctx))
+	}
 	if l.has(Search) {
 		found.add(RuleSearch, l.finalSearches(ctx, mentioned))
 	}
@@ -212,6 +218,7 @@ func (l *Workload) HasFinalReads() bool { return l.finals != nil }
 // Close stops the clients, and waits for their operations. Call it after Run has returned. It may be called more than once.
 func (l *Workload) Close() {
 	l.stopFeeds()
+	l.stopMirrors()
 	if l.consumer != nil {
 		l.consumer.Stop()
 	}

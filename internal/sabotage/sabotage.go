@@ -68,6 +68,9 @@ func ByVersion() bool { return chosen == "byversion" }
 // FeedEarly injects a bug that makes live updates of the conversation list show the next entry before it is committed.
 func FeedEarly() bool { return chosen == "feedearly" }
 
+// UpdateSkip injects a bug that omits the rows from the list updates that leaders send.
+func UpdateSkip() bool { return chosen == "updateskip" }
+
 // SilentSkip injects a bug that omits entries from a live subscription without reporting the gap.
 func SilentSkip() bool { return chosen == "silentskip" }
 

@@ -91,17 +91,13 @@ func (f *feedLink) Detach(c chat.ConvID, r fanout.Receiver) {
 }
 
 // follow passes on who follows a feed. Older nodes have no feeds and are not told.
-func (f *feedLink) follow(user chat.UserID, on bool) {
+func (f *feedLink) follow(user chat.UserID, interest fanout.Interest) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.out == nil || !spoken(kindFollow, f.out.wire.Load()) {
 		return
 	}
-	var id uint64
-	if on {
-		id = 1
-	}
-	if !f.out.insist(kindFollow, id, nil, []byte(user)) {
+	if !f.out.insist(kindFollow, uint64(interest), nil, []byte(user)) {
 		f.cancel() // a stream that does not even take this is past use
 	}
 }
@@ -167,8 +163,8 @@ func (f *feedLink) use(cancel context.CancelFunc) *presenceOwners {
 // knows such things.
 func (f *feedLink) begin(way *presenceOwners) {
 	if f.p.deps.Follows != nil {
-		for _, u := range f.p.deps.Follows().Users(f.node) {
-			f.follow(u, true)
+		for u, interest := range f.p.deps.Follows().Users(f.node) {
+			f.follow(u, interest)
 		}
 	}
 	if f.p.deps.Presence != nil && spoken(kindPresence+byte(presence.Open), way.out.wire.Load()) {
@@ -246,8 +242,14 @@ func (f *feedLink) handle(it item) error {
 			}
 		})
 	case kindMoved:
-		f.p.deps.Follows().FeedMoved(chat.UserID(it.body), shard.GroupID(it.id))
+		f.p.deps.Follows().FeedMoved(chat.UserID(it.body), shard.GroupID(it.id), nil)
 		return nil
+	case kindUpdate:
+		user, update, err := readUpdate(it.body)
+		if err == nil {
+			f.p.deps.Follows().FeedMoved(user, shard.GroupID(it.id), update)
+		}
+		return err
 	case kindMarks:
 		return f.marked(it.body)
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/service/fanout"
 	"github.com/chatnode/chatnode/service/presence"
 	"github.com/chatnode/chatnode/shard"
 )
@@ -88,7 +89,7 @@ func (s *Server) receiveFeed(f *feedStream, b []byte) error {
 			f.widen(it.id == pingWide)
 			f.put(kindPong, 0, (&pong{epoch: s.deps.Identity.Epoch()}).encode(), nil)
 		case it.kind == kindFollow:
-			s.follow(f, chat.UserID(it.body), it.id != 0)
+			s.follow(f, chat.UserID(it.body), interestOf(it.id))
 		case it.kind == kindReport && f.listed:
 			s.deps.Frontends.Report(f, it.body)
 		case it.kind == kindAttach, it.kind == kindDetach:
@@ -121,21 +122,30 @@ func (s *Server) attach(f *feedStream, it item) error {
 }
 
 // follow begins or ends telling of a user's feed.
-func (s *Server) follow(f *feedStream, user chat.UserID, on bool) {
-	if !on {
+func (s *Server) follow(f *feedStream, user chat.UserID, interest fanout.Interest) {
+	if interest == fanout.Unfollowed {
 		delete(f.follows, user)
 		s.deps.Moves.Unfollow(user, f)
 		return
 	}
-	if len(f.follows) < f.most {
+	if _, known := f.follows[user]; known || len(f.follows) < f.most {
 		f.follows[user] = struct{}{}
-		s.deps.Moves.Follow(user, f)
+		s.deps.Moves.Follow(user, f, interest)
 	}
 }
 
-// FeedMoved implements fanout.Follower.
-func (f *feedStream) FeedMoved(user chat.UserID, g shard.GroupID) {
-	f.say(kindMoved, uint64(g), string(user))
+// FeedMoved implements fanout.Follower. An update for which there is no room becomes a signal.
+func (f *feedStream) FeedMoved(user chat.UserID, g shard.GroupID, update *fanout.Update) {
+	if update == nil || !f.putUpdate(user, g, update) {
+		f.say(kindMoved, uint64(g), string(user))
+	}
+}
+
+func (f *feedStream) putUpdate(user chat.UserID, g shard.GroupID, update *fanout.Update) bool {
+	f.mu.Lock()
+	defer f.unlock()
+	f.buf = appendUpdateHead(f.buf[:0], user, update)
+	return f.putLocked(kindUpdate, uint64(g), f.buf, update.Response)
 }
 
 func (f *feedStream) add(c chat.ConvID, number uint64) bool {

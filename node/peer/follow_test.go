@@ -43,9 +43,9 @@ func TestFollowedFeedsAreTold(t *testing.T) {
 
 	own := fanout.NewMoves(nil)
 	var pool *Pool
-	follows := fanout.NewFollows(own, func(u chat.UserID, on bool) {
+	follows := fanout.NewFollows(own, func(u chat.UserID, interest fanout.Interest) {
 		if pool != nil {
-			pool.Follow(u, on)
+			pool.Follow(u, interest)
 		}
 	})
 	heard := make(chan chat.UserID, 64)

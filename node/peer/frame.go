@@ -31,7 +31,7 @@ const (
 	kindEntry    byte = 11 // rows.AppendEntry
 	kindGap      byte = 12 // conversation
 	kindLost     byte = 13 // conversation
-	kindFollow   byte = 14 // user; the id is 1 to begin and 0 to end
+	kindFollow   byte = 14 // user; the id is a fanout.Interest, which up to version 8 is 1 to begin and 0 to end
 	kindMoved    byte = 15 // user whose feed may have changed
 	kindMarks    byte = 16 // conversation str8 ‖ reads.AppendMarks
 	kindReport   byte = 19 // what a front-end says of itself, for a [Directory]
@@ -42,6 +42,7 @@ const (
 
 	kindFailReason byte = 31 // fsm.WalkReason as str ‖ the body of kindFail
 	kindHealth     byte = 32 // shard.Health as JSON; precedes a pong
+	kindUpdate     byte = 33 // like kindMoved, with a fanout.Update; see [appendUpdateHead]
 )
 
 // Limits of what goes between nodes.

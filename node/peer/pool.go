@@ -199,22 +199,22 @@ func (p *Pool) Feed(node shard.NodeID) fanout.Feed {
 
 // Follow has every other node tell of the feed of a user, or not any more. A node that is
 // not connected hears of all who follow once it is.
-func (p *Pool) Follow(user chat.UserID, on bool) {
-	if on {
+func (p *Pool) Follow(user chat.UserID, interest fanout.Interest) {
+	if interest != fanout.Unfollowed {
 		p.ConnectAll()
 	}
 	for _, l := range *p.links.Load() {
-		l.feed.follow(user, on)
+		l.feed.follow(user, interest)
 	}
 }
 
 // FollowAt is like [Pool.Follow] for one node. It does nothing if the node is this one, or unknown.
-func (p *Pool) FollowAt(node shard.NodeID, user chat.UserID, on bool) {
-	if on {
+func (p *Pool) FollowAt(node shard.NodeID, user chat.UserID, interest fanout.Interest) {
+	if interest != fanout.Unfollowed {
 		p.ConnectAll()
 	}
 	if l := p.link(node); l != nil {
-		l.feed.follow(user, on)
+		l.feed.follow(user, interest)
 	}
 }
 

@@ -28,7 +28,7 @@ var since = [...]uint8{
 	kindAttach: 1, kindDetach: 1, kindAttached: 1, kindEntry: 1, kindGap: 1, kindLost: 1,
 	kindFollow: 2, kindMoved: 2, kindMarks: 2, kindReport: 2,
 	21: 2, 22: 2, 23: 2, 24: 2, 25: 2, 26: 2, 27: 2, 28: 2, // presence
-	kindTyping: 2, kindTrace: 3, kindFailReason: 4, kindHealth: 7,
+	kindTyping: 2, kindTrace: 3, kindFailReason: 4, kindHealth: 7, kindUpdate: 9,
 }
 
 // spoken reports whether a kind of stream message may be sent in the given version of the protocol between nodes.

@@ -3,7 +3,7 @@ package convlist
 import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/clustertime"
-	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/service/fanout"
 	"github.com/chatnode/chatnode/shard/router"
 )
 
@@ -16,8 +16,5 @@ type Backend interface {
 	Clock() *clustertime.Clock
 }
 
-// Follow watches a user's conversation list until the returned function `stop` is called. It calls the callback `moved` once
-// immediately, and again whenever the list may have changed in a Raft group. If the callback receives [shard.Meta], the list may have
-// changed in any group. The callback must not block.
-// The argument `seq` is as for [fanout.Follows.OpenAfter].
-type Follow func(user chat.UserID, seq uint64, moved func(shard.GroupID)) (stop func())
+// Follow watches a user's conversation list until the returned function `stop` is called. [fanout.Follows.OpenList] implements it.
+type Follow func(user chat.UserID, s fanout.ListSubscription) (stop func())

@@ -13,6 +13,7 @@
 //	C2  A page ends no later than the response of any Raft group that has more rows, so the next page skips none.
 //	C3  The total unread count includes each slot at most once, even while slots move.
 //	C4  A last message has no content if its sender is blocked, or if the Raft group that would store the block did not respond.
-//	C5  Each list of a [Live] has at most one update in progress, and pauses for at least feedPause between two. Changes in the meantime
-//	    are combined into the next update. A filtered list gets no update after it has been closed.
+//	C5  Each list of a [Live] has at most one update in progress, and after a burst at most one per [fanout.UpdateEvery]. Changes in the
+//	    meantime are combined into the next update. A filtered list gets no update after it has been closed.
+//	C6  A response that a leader has sent with its signal replaces a read only if it has every change that the read would return.
 package convlist

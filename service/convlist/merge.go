@@ -20,6 +20,7 @@ type groupFeeds map[shard.GroupID]reads.Feed
 type feedBounds struct {
 	known    feedPosition
 	versions map[shard.GroupID]uint64 // from the list index; may be nil
+	received map[shard.GroupID][]byte // the responses of the groups that need not be asked; may be nil
 }
 
 // reads returns the request for each Raft group. A group gets only its own share of a filter's conversation IDs, because the requests for all
@@ -100,8 +101,13 @@ func (a groupFeeds) ask(
 	if err != nil {
 		return nil, err
 	}
-	if err := b.ReadEach(ctx, parts, feedWait); err != nil {
-		return nil, err
+	for i := range parts {
+		parts[i].Answer, parts[i].Answered = bounds.received[parts[i].Group]
+	}
+	if slices.ContainsFunc(parts, func(p router.GroupRead) bool { return !p.Answered }) {
+		if err := b.ReadEach(ctx, parts, feedWait); err != nil {
+			return nil, err
+		}
 	}
 	for i := range parts {
 		p := &parts[i]

@@ -2,18 +2,17 @@ package convlist
 
 import (
 	"context"
-	"slices"
 	"time"
 
+	"github.com/chatnode/chatnode/internal/ratelimit"
 	"github.com/chatnode/chatnode/internal/sabotage"
+	"github.com/chatnode/chatnode/service/fanout"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/wire"
 )
 
-// feedPause is the minimum interval between two reads of a conversation list that keeps changing. If a Raft group does not
-// respond, the read is retried with exponential backoff from feedRetry to feedRetryMax.
+// If a Raft group does not respond, the read is retried with exponential backoff from feedRetry to feedRetryMax.
 const (
-	feedPause    = 100 * time.Millisecond
 	feedRetry    = time.Second
 	feedRetryMax = 30 * time.Second
 )
@@ -23,12 +22,14 @@ type feedPush struct {
 	opener    *wire.FeedRequest // the request that opened a filtered list; nil for the whole list
 	following bool
 	stopped   bool
-	last      bool            // a request has asked for last messages, so all later updates have them
-	stop      func()          // stops watching; nil until watching has started
-	token     string          // the sync token of the state that the client has
-	reading   bool            // a read, or the pause after it, is in progress
-	moved     []shard.GroupID // the groups that changed since the last read started; [shard.Meta] means all
-	unread    unreadSums      // once the client follows the list, accessed only by the goroutine that reads
+	last      bool    // a request has asked for last messages, so all later updates have them
+	stop      func()  // stops watching; nil until watching has started
+	token     string  // the sync token of the state that the client has
+	reading   bool    // a read, or the pause after it, is in progress
+	moved     changes // since the last read started
+	partial   bool    // the latest update may have had a wrong total
+	pacer     ratelimit.Pacer
+	unread    unreadSums // once the client follows the list, accessed only by the goroutine that reads
 	retry     time.Duration
 	timer     *time.Timer // fires the next retry
 }
@@ -73,15 +74,16 @@ func (l *Live) Follow(req *wire.FeedRequest, token string) {
 		p.token, p.unread = token, unreadSums{}
 	}
 	p.following = true
-	var seq uint64
+	sub := fanout.ListSubscription{Moved: func(g shard.GroupID, update *fanout.Update) { l.feedMoved(p, g, update) }}
 	if first {
-		seq = p.unread.indexed
+		q := queryOf(l.deps.Backend, l.deps.Who.User, l.nextRequest(p))
+		sub.Interest, sub.Indexed = fanout.InterestOf(&q), p.unread.indexed
 	}
 	l.mu.Unlock()
 	if !first {
 		return
 	}
-	stop := l.deps.Follow(l.deps.Who.User, seq, func(g shard.GroupID) { l.feedMoved(p, g) })
+	stop := l.deps.Follow(l.deps.Who.User, sub)
 	l.mu.Lock()
 	over := p.stopped
 	if !over {
@@ -91,7 +93,7 @@ func (l *Live) Follow(req *wire.FeedRequest, token string) {
 	if over {
 		stop()
 	} else if !complete {
-		l.feedMoved(p, shard.Meta)
+		l.feedMoved(p, shard.Meta, nil)
 	}
 }
 
@@ -107,15 +109,27 @@ func (l *Live) stopFeed(p *feedPush) {
 }
 
 // feedMoved schedules a read of the conversation list's changes in a Raft group, either now or after the current pause.
-func (l *Live) feedMoved(p *feedPush, g shard.GroupID) {
+func (l *Live) feedMoved(p *feedPush, g shard.GroupID, update *fanout.Update) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if !slices.Contains(p.moved, g) {
-		p.moved = append(p.moved, g)
-	}
-	if !p.reading && !p.stopped {
+	p.moved.add(g, update)
+	l.schedule(p)
+}
+
+// schedule starts the next read if one is due. The caller holds l.mu.
+func (l *Live) schedule(p *feedPush) {
+	if len(p.moved) > 0 && !p.reading && !p.stopped {
 		p.reading = l.deps.Client.Schedule(func() { l.pushFeed(p) })
 	}
+}
+
+// nextRequest returns the request for the changes that the client lacks. The caller holds l.mu.
+func (l *Live) nextRequest(p *feedPush) *wire.FeedRequest {
+	req := &wire.FeedRequest{Token: p.token, Limit: wire.FeedRowsMax, Sealed: l.deps.Sealed, Last: p.last}
+	if p.opener != nil {
+		req.Filter, req.List = p.opener.Filter, p.opener.List
+	}
+	return req
 }
 
 func (l *Live) pushFeed(p *feedPush) {
@@ -124,21 +138,17 @@ func (l *Live) pushFeed(p *feedPush) {
 		l.mu.Unlock()
 		return
 	}
-	req := wire.FeedRequest{Token: p.token, Limit: wire.FeedRowsMax, Sealed: l.deps.Sealed, Last: p.last}
-	if p.opener != nil {
-		req.Filter, req.List = p.opener.Filter, p.opener.List
-	}
-	groups := p.moved
+	req, changed := l.nextRequest(p), p.moved
 	p.moved = nil
 	l.mu.Unlock()
 	// A read waits until some group responds. If the changed groups have lost their leaders, the other groups' changes must not wait long.
 	wait := min(l.deps.ReadWait, l.deps.Backend.RoundTrip().Timeout(feedRetry))
-	if slices.Contains(groups, shard.Meta) {
+	if changed.has(shard.Meta) {
 		p.unread, wait = unreadSums{}, l.deps.ReadWait
 	}
 	ctx, cancel := context.WithTimeout(l.ctx, wait)
 	defer cancel()
-	f, err := readFeed(ctx, l.deps.Backend, l.deps.Who.User, &req, groups, &p.unread)
+	f, err := readFeed(ctx, l.deps.Backend, l.deps.Who.User, req, changed, &p.unread)
 	l.mu.Lock()
 	if p.timer != nil {
 		p.timer.Stop()
@@ -146,12 +156,12 @@ func (l *Live) pushFeed(p *feedPush) {
 	if err != nil || f.Partial {
 		p.unread = unreadSums{} // makes the next read cover all groups, whichever one triggers it
 		p.retry = min(max(2*p.retry, feedRetry), feedRetryMax)
-		p.timer = time.AfterFunc(p.retry, func() { l.feedMoved(p, shard.Meta) })
+		p.timer = time.AfterFunc(p.retry, func() { l.feedMoved(p, shard.Meta, nil) })
 	} else {
 		p.retry = 0
 	}
 	if req.Last != p.last { // these rows would remove the last messages that the client has received in the meantime
-		p.moved = append(p.moved, shard.Meta)
+		p.moved.add(shard.Meta, nil)
 	} else if err == nil {
 		p.token = f.Token
 		if sabotage.FeedEarly() {
@@ -160,18 +170,24 @@ func (l *Live) pushFeed(p *feedPush) {
 				f.Rows[i].MsgNo++
 			}
 		}
-		if len(f.Rows) > 0 && !p.stopped {
+		if correctsTotal := p.partial && !f.Partial; (len(f.Rows) > 0 || correctsTotal) && !p.stopped {
+			p.partial = f.Partial
 			l.deps.Client.Push(f)
 		}
 	}
+	pause := p.pacer.Pause(fanout.UpdateEvery, fanout.UpdateBurst)
 	l.mu.Unlock()
-	time.AfterFunc(feedPause+l.deps.CPU.Delay(), func() {
-		l.mu.Lock()
-		p.reading = false
-		again := p.moved
-		l.mu.Unlock()
-		if len(again) > 0 {
-			l.feedMoved(p, again[0])
-		}
-	})
+	if pause += l.deps.CPU.Delay(); pause > 0 {
+		time.AfterFunc(pause, func() { l.resume(p) })
+	} else {
+		l.resume(p)
+	}
+}
+
+// resume ends the pause after a read.
+func (l *Live) resume(p *feedPush) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	p.reading = false
+	l.schedule(p)
 }

@@ -41,26 +41,26 @@ func fetch(ctx context.Context, b Backend, who *auth.Principal, req *wire.FeedRe
 	return rep, err
 }
 
-// readFeed reads a user's conversation list from the given Raft groups, or from all groups if none is given. It updates those groups'
-// unread counts in `left`, and returns the sum of all counts in `left`.
-func readFeed(ctx context.Context, b Backend, user chat.UserID, req *wire.FeedRequest, groups []shard.GroupID, left *unreadSums) (wire.Feed, error) {
+// readFeed reads a user's conversation list from the Raft groups that have changed, or from all groups if none is given. It updates those
+// groups' unread counts in `left`, and returns the sum of all counts in `left`.
+func readFeed(ctx context.Context, b Backend, user chat.UserID, req *wire.FeedRequest, changed changes, left *unreadSums) (wire.Feed, error) {
 	place, err := parsePlace(req.Place)
 	if err = cmp.Or(err, checkFeedFilter(b, req)); err != nil {
 		return wire.Feed{}, err
 	}
-	q := reads.FeedQuery{User: user, Limit: cmp.Or(int(req.Limit), feedRows), Before: place, OpenOnly: !req.Sealed && b.Level() >= fsm.Level3}
-	q.Details = req.Last && b.Level() >= fsm.Level6
+	q := queryOf(b, user, req)
+	q.Before = place
 	scope := ""
 	if req.Sealed { // a sync token that was issued for the list without encrypted conversations must not match
 		scope = " sealed"
 	}
-	if q.Filter = req.Filter; q.Filter != nil {
+	if q.Filter != nil {
 		scope += " filter " + url.Values(q.Filter.Query()).Encode()
 	}
 	return router.WithStableMap(b, func(m *shard.Map) (wire.Feed, error) {
-		r := feedRead{known: parseFeedToken(req.Token, m.Cluster+scope), left: left}
+		r := feedRead{known: parseFeedToken(req.Token, m.Cluster+scope), left: left, changed: changed}
 		incremental := !r.known.isEmpty()
-		if err := r.gather(ctx, b, m, groups, q); err != nil {
+		if err := r.gather(ctx, b, m, changed.groups(), q); err != nil {
 			return wire.Feed{}, err
 		}
 		answers, known := r.answers, &r.known
@@ -99,6 +99,14 @@ func readFeed(ctx context.Context, b Backend, user chat.UserID, req *wire.FeedRe
 	})
 }
 
+// queryOf returns the query for the first page of a request, without the client's position.
+func queryOf(b Backend, user chat.UserID, req *wire.FeedRequest) reads.FeedQuery {
+	return reads.FeedQuery{
+		User: user, Limit: cmp.Or(int(req.Limit), feedRows), Filter: req.Filter,
+		OpenOnly: !req.Sealed && b.Level() >= fsm.Level3, Details: req.Last && b.Level() >= fsm.Level6,
+	}
+}
+
 // checkFeedFilter rejects a filter while the cluster may contain nodes that cannot evaluate it.
 func checkFeedFilter(b Backend, req *wire.FeedRequest) error {
 	if req.Filter == nil {
@@ -114,8 +122,9 @@ func isExcluded(row wire.FeedRow) bool { return row.Excluded }
 
 // feedRead is the state of one read of a conversation list.
 type feedRead struct {
-	known feedPosition
-	left  *unreadSums
+	known   feedPosition
+	left    *unreadSums
+	changed changes
 
 	answers  groupFeeds
 	blocked  blockedUsers    // only for a list with last messages
@@ -125,6 +134,7 @@ type feedRead struct {
 
 	indexed  uint64                   // the position in the list index that the read has reached; 0 if it has not advanced
 	versions map[shard.GroupID]uint64 // for [reads.FeedQuery.MinVersion]
+	received map[shard.GroupID][]byte // the responses that leaders have sent with their signals
 }
 
 // gather reads the rows that the client lacks. With last messages, those are all rows if the sync token was issued without last messages
@@ -160,9 +170,10 @@ func (r *feedRead) gather(ctx context.Context, b Backend, m *shard.Map, groups [
 
 // ask queries the given Raft groups, or all groups if none is given.
 func (r *feedRead) ask(ctx context.Context, b Backend, m *shard.Map, groups []shard.GroupID, q reads.FeedQuery) error {
-	groups, r.indexed = r.left.prepare(b, m, groups), 0 // the responses to an earlier call are replaced
+	groups, r.indexed, r.received = r.left.prepare(b, m, groups), 0, nil // the responses to an earlier call are replaced
 	if r.whole = len(groups) == 0; !r.whole {
 		groups = slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(groups))), func(g shard.GroupID) bool { return m.SlotSum(g) == 0 })
+		r.received = r.changed.responses(&q, r.known.groups, m)
 		return r.askGroups(ctx, b, groups, q)
 	}
 	at := router.Locate(ctx, b, m, q.User)
@@ -173,7 +184,7 @@ func (r *feedRead) ask(ctx context.Context, b Backend, m *shard.Map, groups []sh
 }
 
 func (r *feedRead) askGroups(ctx context.Context, b router.ClusterReader, all []shard.GroupID, q reads.FeedQuery) error {
-	answers, empty, err := gatherFeed(ctx, b, all, feedBounds{r.known, r.versions}, q)
+	answers, empty, err := gatherFeed(ctx, b, all, feedBounds{r.known, r.versions, r.received}, q)
 	if err != nil {
 		return err
 	}
@@ -224,8 +235,11 @@ func feedRow(r *reads.FeedRow, nowMS int64) wire.FeedRow {
 // firstPages reads the latest entries of the first conversations in the list. It omits any conversation that cannot be read in time; the
 // client loads such a conversation when the user opens it.
 func firstPages(ctx context.Context, b Backend, user chat.UserID, listed []wire.FeedRow, req *wire.FeedRequest) []wire.FeedPage {
+	if req.First == 0 {
+		return nil
+	}
 	limit := cmp.Or(int(req.Entries), feedEntries)
-	if req.Filter != nil && req.First > 0 {
+	if req.Filter != nil {
 		listed = slices.DeleteFunc(slices.Clone(listed), isExcluded)
 	}
 	parts := make([]router.GroupRead, min(int(req.First), len(listed)))

@@ -14,6 +14,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/service/convlist"
+	"github.com/chatnode/chatnode/service/fanout"
 	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
 	"github.com/chatnode/chatnode/shard"
@@ -103,8 +104,8 @@ func TestAnotherReadTakesNothingFromPushes(t *testing.T) {
 	c := sessiontest.New(t)
 	c.Do(t, fsm.RaiseLevel{To: fsm.Level2})
 	deps, follows := c.Deps(), make(chan func(shard.GroupID), 1)
-	deps.Follow = func(_ chat.UserID, _ uint64, moved func(shard.GroupID)) func() {
-		follows <- moved
+	deps.Follow = func(_ chat.UserID, s fanout.ListSubscription) func() {
+		follows <- func(g shard.GroupID) { s.Moved(g, nil) }
 		return func() {}
 	}
 	bob := sessiontest.Login(t, sessiontest.Config(), deps, "bob", "phone")
@@ -141,8 +142,8 @@ func TestFeedOfSilentGroup(t *testing.T) {
 	deps, follows := c.Deps(), make(chan func(shard.GroupID), 1)
 	backend := &deaf{Backend: c, asked: make(chan struct{})}
 	deps.Backend = backend
-	deps.Follow = func(_ chat.UserID, _ uint64, moved func(shard.GroupID)) func() {
-		follows <- moved
+	deps.Follow = func(_ chat.UserID, s fanout.ListSubscription) func() {
+		follows <- func(g shard.GroupID) { s.Moved(g, nil) }
 		return func() {}
 	}
 	bob := sessiontest.Login(t, sessiontest.Config(), deps, "bob", "phone")

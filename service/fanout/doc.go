@@ -51,8 +51,8 @@
 // members.
 //
 // Live updates of a conversation list use the same query as an explicit request for the list, so their results cannot disagree. The
-// conversation's leader only signals that a user's list has changed. The node that the user is connected to then reads the changes that the
-// client has not received yet, as identified by the client's sync token, at most ten times per second. The leader sends at most 2,000
+// conversation's leader signals that a user's list has changed, and usually adds the response to that query (updates.go, ADR 0140). Without
+// a usable response, the node that the user is connected to reads the changes after the client's sync token. The leader sends at most 2,000
 // signals per second for a conversation, and if more than 500 members are subscribed, it signals each at most every five seconds
 // (sweep.go). Mentioned users are signaled immediately. After a leader change, the lists with conversations in that Raft group are read
 // again, at a rate of 1,000 lists per second. After a slot move, only the members of the moved conversations are signaled (arrivals.go).

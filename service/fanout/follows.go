@@ -21,7 +21,7 @@ const (
 // registers each subscription with all nodes, because any node may lead some of the user's conversations.
 type Follows struct {
 	local  *Moves
-	others func(user chat.UserID, on bool) // updates the subscription on the other nodes; must not block
+	others func(chat.UserID, Interest) // updates the subscription on the other nodes; must not block
 	again  chan struct{}
 
 	cluster Cluster
@@ -38,9 +38,11 @@ type Follows struct {
 
 // subscribers are the subscriptions to one user's conversation list.
 type subscribers struct {
-	moved  []*func(shard.GroupID) // replaced when an element is removed, so that it can be read without the lock
-	groups groupSet               // the groups that have sent a notification, which every group with conversations of the user does
-	at     *located               // nil if the user is followed on all nodes
+	interest Interest // of the latest subscription that wants updates; the others read for themselves if their interest differs
+
+	moved  []*Moved // replaced when an element is removed, so that it can be read without the lock
+	groups groupSet // the groups that have sent a notification, which every group with conversations of the user does
+	at     *located // nil if the user is followed on all nodes
 }
 
 type groupSet [shard.GroupsMax/64 + 1]uint64
@@ -49,7 +51,7 @@ func (s *groupSet) add(g shard.GroupID)      { s[g/64] |= 1 << (g % 64) }
 func (s *groupSet) has(g shard.GroupID) bool { return s[g/64]&(1<<(g%64)) != 0 }
 
 // NewFollows returns the [Follows] for a node, which tracks the subscriptions to users' conversation lists.
-func NewFollows(local *Moves, others func(user chat.UserID, on bool)) *Follows {
+func NewFollows(local *Moves, others func(chat.UserID, Interest)) *Follows {
 	return &Follows{
 		local: local, others: others, again: make(chan struct{}, 1), readDue: make(chan struct{}, 1),
 		users: make(map[chat.UserID]*subscribers), leaders: make(map[shard.GroupID]shard.NodeID),
@@ -64,45 +66,62 @@ func (f *Follows) UseIndex(c Cluster) { f.cluster = c }
 // user without conversations may get no first call. If the callback receives [shard.Meta], the feed may have changed in any group.
 // The callback must not block.
 func (f *Follows) Open(user chat.UserID, moved func(shard.GroupID)) (stop func()) {
-	return f.OpenAfter(user, 0, moved)
+	return f.OpenList(user, ListSubscription{Interest: Signals, Moved: func(g shard.GroupID, _ *Update) { moved(g) }})
 }
 
-// OpenAfter is like [Follows.Open] for a caller that has read the list as of the given [listindex.Index.Seq], or 0 if it is unknown.
-func (f *Follows) OpenAfter(user chat.UserID, seq uint64, moved func(shard.GroupID)) (stop func()) {
+// Moved is the callback of [Follows.Open], with the update that may have come with the signal.
+type Moved func(g shard.GroupID, update *Update)
+
+// ListSubscription has the arguments of [Follows.OpenList].
+type ListSubscription struct {
+	Interest Interest
+	Indexed  uint64 // the [listindex.Index.Seq] as of which the caller has read the list; 0 if it is unknown
+	Moved    Moved
+}
+
+// OpenList is like [Follows.Open] for a caller that may want updates, or has read the list already.
+func (f *Follows) OpenList(user chat.UserID, s ListSubscription) (stop func()) {
+	moved := s.Moved
 	f.mu.Lock()
 	subs, registered := f.users[user]
 	if !registered { // each leader sends the first notifications for its groups
 		subs = new(subscribers)
 		f.users[user] = subs
-		f.local.Follow(user, f)
-		if !f.locate(user, subs, seq) {
-			f.others(user, true)
+	}
+	if !registered || s.Interest.hasRows() && s.Interest != subs.interest {
+		subs.interest = s.Interest
+		f.local.Follow(user, f, s.Interest)
+		switch {
+		case subs.at != nil:
+			f.followAt(subs.at.nodes, user, s.Interest)
+		case registered || !f.locate(user, subs, s.Indexed):
+			f.others(user, s.Interest)
 		}
 	}
 	subs.moved = append(subs.moved, &moved)
 	f.mu.Unlock()
 	if registered {
-		moved(shard.Meta)
+		moved(shard.Meta, nil)
 	}
 	return func() {
 		f.mu.Lock()
 		defer f.mu.Unlock()
-		subs.moved = slices.DeleteFunc(slices.Clone(subs.moved), func(p *func(shard.GroupID)) bool { return p == &moved })
+		subs.moved = slices.DeleteFunc(slices.Clone(subs.moved), func(p *Moved) bool { return p == &moved })
 		if len(subs.moved) == 0 && f.users[user] == subs {
 			delete(f.users, user)
 			f.local.Unfollow(user, f)
 			if subs.at != nil {
 				f.unlocate(user, subs.at)
 			} else {
-				f.others(user, false)
+				f.others(user, Unfollowed)
 			}
 		}
 	}
 }
 
 // FeedMoved implements [Follower].
-func (f *Follows) FeedMoved(user chat.UserID, g shard.GroupID) {
-	var all []*func(shard.GroupID)
+func (f *Follows) FeedMoved(user chat.UserID, g shard.GroupID, update *Update) {
+	var all []*Moved
 	f.mu.Lock()
 	if owner, ok := userOfIndex(user); ok {
 		if subs := f.users[owner]; subs != nil && subs.at != nil && subs.at.home == g { // the index is also read when its group changes
@@ -114,7 +133,7 @@ func (f *Follows) FeedMoved(user chat.UserID, g shard.GroupID) {
 	}
 	f.mu.Unlock()
 	for _, moved := range all {
-		(*moved)(g)
+		(*moved)(g, update)
 	}
 }
 
@@ -125,16 +144,17 @@ func (f *Follows) Len() int {
 	return len(f.users)
 }
 
-// Users returns the users and pseudo users who are followed on another node.
-func (f *Follows) Users(node shard.NodeID) (users []chat.UserID) {
+// Users returns the users and pseudo users who are followed on another node, with the interest in each.
+func (f *Follows) Users(node shard.NodeID) map[chat.UserID]Interest {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	users := make(map[chat.UserID]Interest)
 	for user, subs := range f.users {
 		if subs.at == nil || slices.Contains(subs.at.nodes, node) {
-			users = append(users, user)
+			users[user] = subs.interest
 		}
 		if subs.at != nil && subs.at.homeNode == node {
-			users = append(users, indexOf(user))
+			users[indexOf(user)] = Signals
 		}
 	}
 	return users
@@ -173,7 +193,7 @@ func (f *Follows) SlotsMoved(m *shard.Map) {
 		signal(f.again)
 	}
 	f.mu.Unlock()
-	f.FeedMoved(ChangeStream, shard.Meta)
+	f.FeedMoved(ChangeStream, shard.Meta, nil)
 }
 
 // takeStale returns the groups that each affected user has to read again.
@@ -218,7 +238,7 @@ func (f *Follows) Run(ctx context.Context) {
 		n := 0
 		for u, groups := range f.takeStale() {
 			for _, g := range groups {
-				f.FeedMoved(u, g)
+				f.FeedMoved(u, g, nil)
 			}
 			if n++; n%renewAtOnce == 0 && !mono.Sleep(ctx, renewPause) {
 				return

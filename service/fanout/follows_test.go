@@ -40,7 +40,7 @@ func (homes) WaitApplied(context.Context, shard.GroupID, uint64) error { return 
 func TestOnlyRelevantGroupsNotify(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		moves := NewMoves(homes{"ann": 1, "bob": 2})
-		follows := NewFollows(moves, func(chat.UserID, bool) {})
+		follows := NewFollows(moves, func(chat.UserID, Interest) {})
 		var running sync.WaitGroup
 		defer running.Wait()
 		ctx, cancel := context.WithCancel(t.Context())

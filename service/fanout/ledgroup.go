@@ -24,7 +24,8 @@ type ledGroup struct {
 	index   uint64 // Raft log index of the latest change seen
 	members memberships
 	moved   map[uint32]struct{} // indexes of the conversations that have changed
-	told    map[uint32]struct{} // numbers of the users to notify, besides the members of the conversations in `moved`
+	told    dueUsers            // the users to notify, besides the members of the conversations in `moved`
+	toldAt  map[uint32]uint64   // by user number, the value of `index` at the user's latest notification
 	sweeps  map[uint64]*sweep   // by the hash of the conversation ID
 	gained  []shard.SlotSet     // slots that have arrived, and whose members are not in a sweep yet
 
@@ -34,6 +35,11 @@ type ledGroup struct {
 	left    map[uint32]struct{} // users who left a conversation during the current load
 	rested  int64               // when loading may continue, from mono.Now
 }
+
+// dueUsers has the numbers of users who are to be notified. The value says whether their notifications may come with an [Update].
+type dueUsers map[uint32]bool
+
+func (d dueUsers) add(user uint32, updatable bool) { d[user] = d[user] || updatable }
 
 // GroupMoves receives the events of one Raft group that change users' conversation lists (feeds).
 type GroupMoves struct {
@@ -46,7 +52,7 @@ func (m *Moves) Group(id shard.GroupID) GroupMoves {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	g := &ledGroup{
-		id: id, members: newMemberships(), moved: make(map[uint32]struct{}), told: make(map[uint32]struct{}),
+		id: id, members: newMemberships(), moved: make(map[uint32]struct{}), told: make(dueUsers), toldAt: make(map[uint32]uint64),
 		sweeps: make(map[uint64]*sweep), left: make(map[uint32]struct{}), rested: mono.Now(),
 	}
 	m.groups[id] = g
@@ -100,7 +106,7 @@ func (s GroupMoves) MembersChanged(index uint64, conv chat.ConvID, changes []cha
 			continue
 		}
 		s.g.setMember(u, []byte(conv), c.Role != chat.NoRole)
-		s.g.told[u.number] = struct{}{}
+		s.g.told.add(u.number, true)
 		s.m.schedule(s.g)
 	}
 }
@@ -121,7 +127,7 @@ func (s GroupMoves) Marked(index uint64, _ chat.ConvID, user chat.UserID, _, _ c
 	defer s.m.mu.Unlock()
 	s.g.index = index
 	if u := s.m.users[user]; u != nil {
-		s.g.told[u.number] = struct{}{}
+		s.g.told.add(u.number, true)
 		s.m.schedule(s.g)
 	}
 }
@@ -133,34 +139,14 @@ const ChangeStream chat.UserID = "~changes"
 func (s GroupMoves) ChangeIndexMoved(index uint64) { s.Marked(index, "", ChangeStream, 0, 0) }
 
 // take returns the users who must be notified, and the Raft log index of the latest change. It clears the set of pending notifications.
-func (m *Moves) take(g *ledGroup, now int64) (users map[uint32]struct{}, index uint64) {
+func (m *Moves) take(g *ledGroup, now int64) (users dueUsers, index uint64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.sweep(g, now)
 	if len(g.told) > 0 {
-		users, g.told = g.told, make(map[uint32]struct{})
+		users, g.told = g.told, make(dueUsers)
 	}
 	return users, g.index
-}
-
-// tell notifies the subscribers whose conversation lists (feeds) have changed, once the changes are visible to reads.
-func (m *Moves) tell(ctx context.Context, g *ledGroup) {
-	users, index := m.take(g, mono.Now())
-	if len(users) == 0 || m.source.WaitApplied(ctx, g.id, index) != nil {
-		return // leadership has moved: the new leader sends notifications, and subscribers refresh
-	}
-	for n := range users {
-		m.mu.Lock()
-		u := m.byNumber[n]
-		var followers []Follower
-		if u != nil {
-			followers = u.followers
-		}
-		m.mu.Unlock()
-		for _, f := range followers {
-			f.FeedMoved(u.id, g.id)
-		}
-	}
 }
 
 // read loads the conversation memberships of the next batch of subscribed users. It then schedules a notification for those users, because
@@ -220,7 +206,7 @@ func (m *Moves) add(g *ledGroup, u *followed, convs []uint64, failed bool) (rest
 		g.members.add(u.number, hash)
 	}
 	if n == len(convs) {
-		g.told[u.number] = struct{}{}
+		g.told.add(u.number, false)
 	}
 	return convs[n:]
 }

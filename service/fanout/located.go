@@ -29,7 +29,7 @@ type Cluster struct {
 	// Index reads a user's list index. It reports whether the user's Raft group has responded.
 	Index func(ctx context.Context, m *shard.Map, user chat.UserID) (_ listindex.Answer, ok bool)
 	// Follow updates a subscription on one other node. It must not block.
-	Follow func(node shard.NodeID, user chat.UserID, on bool)
+	Follow func(node shard.NodeID, user chat.UserID, interest Interest)
 }
 
 // located is where a user is followed. It is guarded by Follows.mu.
@@ -71,7 +71,7 @@ func (f *Follows) locate(user chat.UserID, subs *subscribers, since uint64) bool
 		return false
 	}
 	subs.at = &located{seq: since}
-	f.local.Follow(indexOf(user), f)
+	f.local.Follow(indexOf(user), f, Signals)
 	f.place(m, user, subs.at)
 	f.rereadAfter(firstWait, user, subs.at)
 	return true
@@ -81,9 +81,14 @@ func (f *Follows) locate(user chat.UserID, subs *subscribers, since uint64) bool
 func (f *Follows) unlocate(user chat.UserID, at *located) {
 	at.timer.Stop()
 	f.local.Unfollow(indexOf(user), f)
-	f.cluster.Follow(at.homeNode, indexOf(user), false)
-	for _, node := range at.nodes {
-		f.cluster.Follow(node, user, false)
+	f.cluster.Follow(at.homeNode, indexOf(user), Unfollowed)
+	f.followAt(at.nodes, user, Unfollowed)
+}
+
+// followAt updates a subscription on several other nodes.
+func (f *Follows) followAt(nodes []shard.NodeID, user chat.UserID, interest Interest) {
+	for _, node := range nodes {
+		f.cluster.Follow(node, user, interest)
 	}
 }
 
@@ -91,9 +96,9 @@ func (f *Follows) unlocate(user chat.UserID, at *located) {
 // notification for each of its groups, which covers the changes until then. The caller must hold f.mu.
 func (f *Follows) place(m *shard.Map, user chat.UserID, at *located) {
 	if at.home = m.GroupOfKey(string(user)); f.leaders[at.home] != at.homeNode {
-		f.cluster.Follow(at.homeNode, indexOf(user), false)
+		f.cluster.Follow(at.homeNode, indexOf(user), Unfollowed)
 		at.homeNode = f.leaders[at.home]
-		f.cluster.Follow(at.homeNode, indexOf(user), true)
+		f.cluster.Follow(at.homeNode, indexOf(user), Signals)
 	}
 	groups := at.groupsIn(m)
 	nodes := make([]shard.NodeID, len(groups))
@@ -102,12 +107,8 @@ func (f *Follows) place(m *shard.Map, user chat.UserID, at *located) {
 	}
 	slices.Sort(nodes)
 	nodes = slices.Compact(nodes)
-	for _, node := range without(at.nodes, nodes) {
-		f.cluster.Follow(node, user, false)
-	}
-	for _, node := range without(nodes, at.nodes) {
-		f.cluster.Follow(node, user, true)
-	}
+	f.followAt(without(at.nodes, nodes), user, Unfollowed)
+	f.followAt(without(nodes, at.nodes), user, f.users[user].interest)
 	at.groups, at.nodes = groups, nodes
 }
 
@@ -191,7 +192,7 @@ func (f *Follows) readIndex(ctx context.Context, user chat.UserID, at *located) 
 	}
 	f.mu.Unlock()
 	for _, g := range changed {
-		f.FeedMoved(user, g)
+		f.FeedMoved(user, g, nil)
 	}
 }
 

@@ -9,18 +9,26 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/ratelimit"
 	"github.com/chatnode/chatnode/shard"
 )
 
 const (
-	movesGather  = 10 * time.Millisecond // changes within this window are combined into one notification
-	keepFollowed = time.Minute           // how long to keep a user without subscribers, in case the user reconnects
+	movesGather  = 5 * time.Millisecond // the sustained interval between two passes; the changes in between are combined
+	movesBurst   = 16                   // passes that may follow each other without a pause
+	keepFollowed = time.Minute          // how long to keep a user without subscribers, in case the user reconnects
 )
 
 // Follower is notified that a user's conversation list (feed) may have changed in a Raft group. The group [shard.Meta] stands for any
-// group. FeedMoved must not block.
+// group. The update is nil unless the follower's [Interest] asks for it, and may be nil even then. FeedMoved must not block.
 type Follower interface {
-	FeedMoved(user chat.UserID, g shard.GroupID)
+	FeedMoved(user chat.UserID, g shard.GroupID, update *Update)
+}
+
+// following is a follower's subscription to one user.
+type following struct {
+	Follower
+	interest Interest
 }
 
 // Source reads the Raft groups that this node leads.
@@ -41,6 +49,9 @@ type Moves struct {
 	source Source
 	wake   chan struct{} // holds one token while there is work
 
+	readLed    ReadLed         // nil if only signals are sent
+	updateRate *ratelimit.Rate // by user
+
 	mu       sync.Mutex // guards the fields below and everything that they reference
 	users    map[chat.UserID]*followed
 	byNumber []*followed // indexed by user number; nil for an unused number
@@ -55,8 +66,8 @@ type followed struct {
 	id        chat.UserID
 	key       fsm.UserKey
 	number    uint32
-	followers []Follower
-	idle      int64 // when the last subscriber left, from mono.Now
+	followers []following // copied when an element changes, so that it can be read without the lock
+	idle      int64       // when the last subscriber left, from mono.Now
 }
 
 type idleUser struct {
@@ -66,12 +77,15 @@ type idleUser struct {
 
 // NewMoves returns the [Moves] for a node, which reports changes to users' conversation lists.
 func NewMoves(s Source) *Moves {
-	return &Moves{source: s, wake: make(chan struct{}, 1), users: make(map[chat.UserID]*followed), groups: make(map[shard.GroupID]*ledGroup)}
+	return &Moves{
+		source: s, wake: make(chan struct{}, 1), updateRate: ratelimit.New(1, UpdateEvery, UpdateBurst),
+		users: make(map[chat.UserID]*followed), groups: make(map[shard.GroupID]*ledGroup),
+	}
 }
 
 // Follow subscribes f to a user's conversation list (feed). For each Raft group that may have conversations of the user, it notifies f
-// when change tracking has started. It then notifies f after each change in any group.
-func (m *Moves) Follow(user chat.UserID, f Follower) {
+// when change tracking has started. It then notifies f after each change in any group. A further call replaces the interest.
+func (m *Moves) Follow(user chat.UserID, f Follower, interest Interest) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	u, loaded := m.users[user]
@@ -83,15 +97,18 @@ func (m *Moves) Follow(user chat.UserID, f Follower) {
 			continue
 		}
 		if loaded {
-			g.told[u.number] = struct{}{}
+			g.told.add(u.number, false)
 		} else {
 			g.unread = append(g.unread, u)
 		}
 		m.schedule(g)
 	}
-	if !slices.Contains(u.followers, f) {
-		u.followers = append(u.followers, f)
-	}
+	u.followers = append(u.followersBut(f), following{f, interest})
+}
+
+// followersBut returns a copy of the user's followers, without f.
+func (u *followed) followersBut(f Follower) []following {
+	return slices.DeleteFunc(slices.Clone(u.followers), func(other following) bool { return other.Follower == f })
 }
 
 // lacks reports whether a Raft group has nothing to load or report for a user. If the user joins a conversation later, an event reports it.
@@ -135,10 +152,10 @@ func (m *Moves) Unfollow(user chat.UserID, f Follower) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	u := m.users[user]
-	if u == nil || !slices.Contains(u.followers, f) {
+	if u == nil || len(u.followers) == 0 {
 		return
 	}
-	u.followers = slices.DeleteFunc(slices.Clone(u.followers), func(g Follower) bool { return g == f })
+	u.followers = u.followersBut(f)
 	if len(u.followers) == 0 {
 		u.idle = mono.Now()
 		m.idle = append(m.idle, idleUser{u, u.idle})
@@ -171,6 +188,7 @@ func (m *Moves) forget(now int64) {
 		}
 		for _, g := range m.groups {
 			g.members.forget(u.number)
+			delete(g.toldAt, u.number)
 		}
 		delete(m.users, u.id)
 		m.byNumber[u.number] = nil
@@ -180,6 +198,7 @@ func (m *Moves) forget(now int64) {
 
 // Run notifies subscribers until ctx is canceled.
 func (m *Moves) Run(ctx context.Context) {
+	var passes ratelimit.Pacer
 	for {
 		select {
 		case <-ctx.Done():
@@ -192,7 +211,7 @@ func (m *Moves) Run(ctx context.Context) {
 			m.tell(ctx, g)
 			m.read(ctx, g)
 		}
-		if !mono.Sleep(ctx, movesGather) {
+		if pause := passes.Pause(movesGather, movesBurst); pause > 0 && !mono.Sleep(ctx, pause) {
 			return
 		}
 	}

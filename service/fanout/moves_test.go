@@ -48,7 +48,7 @@ func (*members) WaitApplied(context.Context, shard.GroupID, uint64) error { retu
 // ear is a follower that keeps of whom it hears.
 type ear struct{ users map[chat.UserID]bool }
 
-func (e *ear) FeedMoved(u chat.UserID, _ shard.GroupID) { e.users[u] = true }
+func (e *ear) FeedMoved(u chat.UserID, _ shard.GroupID, _ *Update) { e.users[u] = true }
 
 // heard gives what was told since the last call.
 func (e *ear) heard(t *testing.T, m *Moves, g *ledGroup) []chat.UserID {
@@ -70,7 +70,7 @@ func TestFollowersHearOfTheirConversations(t *testing.T) {
 	sink := moves.Group(1)
 	moves.Lead(1)
 	told := map[bool][]chat.UserID{}
-	follows := NewFollows(moves, func(u chat.UserID, on bool) { told[on] = append(told[on], u) })
+	follows := NewFollows(moves, func(u chat.UserID, i Interest) { told[i != Unfollowed] = append(told[i != Unfollowed], u) })
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan struct{})
 	go func() {
@@ -125,8 +125,8 @@ func TestMembershipIsFollowed(t *testing.T) {
 	change := func(conv chat.ConvID, role chat.Role, u chat.UserID) {
 		sink.MembersChanged(1, conv, []chat.Change{{User: u, Role: role}})
 	}
-	m.Follow("ann", e)
-	m.Follow("bob", e)
+	m.Follow("ann", e, Signals)
+	m.Follow("bob", e, Signals)
 	expect("at first", "ann", "bob")
 	sink.Moved(1, "tea", 2)
 	expect("a message", "ann")
@@ -141,7 +141,7 @@ func TestMembershipIsFollowed(t *testing.T) {
 
 	source.in = map[chat.ConvID][]chat.UserID{"tea": {"cy"}, "work": {"bob"}}
 	source.reading = func() { change("tea", chat.NoRole, "cy"); source.in["tea"] = nil }
-	m.Follow("cy", e)
+	m.Follow("cy", e, Signals)
 	expect("left while it was read", "cy")
 	sink.Moved(1, "tea", 5)
 	expect("a message after that", "bob")
@@ -157,7 +157,7 @@ func TestMembershipIsFollowed(t *testing.T) {
 	sink.Moved(1, "work", 7)
 	expect("a message to who has gone")
 	reads := source.reads
-	m.Follow("bob", e)
+	m.Follow("bob", e, Signals)
 	expect("he comes back", "bob")
 	if source.reads != reads {
 		t.Error("his conversations were read again")
@@ -175,7 +175,7 @@ func TestManyConversationsAreAddedInSteps(t *testing.T) {
 	m, e := NewMoves(&members{in: map[chat.ConvID][]chat.UserID{"tea": {"ann"}}}), &ear{make(map[chat.UserID]bool)}
 	sink := m.Group(1)
 	m.Lead(1)
-	m.Follow("ann", e)
+	m.Follow("ann", e, Signals)
 	e.heard(t, m, sink.g)
 	many := make([]uint64, 2*addAtOnce+1)
 	for i := range many {
@@ -207,14 +207,14 @@ func largeConversationsRest(t *testing.T) {
 	m.Lead(1)
 	for i := range largeFollows + 1 {
 		u := chat.UserID(rune('0' + i))
-		m.Follow(u, e)
+		m.Follow(u, e, Signals)
 		source.in["large"] = append(source.in["large"], u)
 	}
 	for range largeFollows/readAtOnce + 1 {
 		e.heard(t, m, sink.g)
 	}
 	sink.g.members.most = sink.g.members.pairs
-	m.Follow("ann", e)
+	m.Follow("ann", e, Signals)
 	e.heard(t, m, sink.g)
 	inASecond := func() (users []chat.UserID) {
 		for range 10 {

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// Each signal makes a client's node read the client's conversation list, so the signals for a conversation's new entries are paced.
+// Each signal causes a read of a client's conversation list, so the signals for a conversation's new entries are paced.
 const (
 	signalsPerSec = 2000 // per conversation
 	largeFollows  = 500  // a conversation with more subscribed members signals them in batches, at most once per largeRest
@@ -18,6 +18,7 @@ const (
 type sweep struct {
 	users  []uint32 // the members who have not been signaled yet
 	batch  int
+	large  bool  // the members get no updates, so that their own nodes share the work of reading
 	nextAt int64 // when the sweep continues or ends, from mono.Now
 	restTo int64 // the earliest end
 }
@@ -41,12 +42,12 @@ func (m *Moves) sweep(g *ledGroup, now int64) {
 		delete(g.moved, place)
 		large := place == anyConv || len(c.users) > largeFollows
 		if !large && signalTime(len(c.users)) <= movesGather { // the pause in [Moves.Run] is enough
-			g.signal(c.users)
+			g.signal(c.users, true)
 			continue
 		}
 		s := &sweep{users: slices.Clone(c.users), batch: largeFollows, restTo: now}
 		if large {
-			s.batch, s.restTo = largeBatch, now+int64(largeRest)
+			s.large, s.batch, s.restTo = true, largeBatch, now+int64(largeRest)
 		}
 		g.sweeps[c.hash] = s
 		m.advance(g, s, now)
@@ -56,7 +57,7 @@ func (m *Moves) sweep(g *ledGroup, now int64) {
 // advance signals the next batch of a sweep. The caller must hold m.mu.
 func (m *Moves) advance(g *ledGroup, s *sweep, now int64) {
 	n := min(len(s.users), s.batch)
-	g.signal(s.users[:n])
+	g.signal(s.users[:n], !s.large)
 	s.users, s.nextAt = s.users[n:], now+int64(signalTime(n))
 	if len(s.users) == 0 {
 		s.nextAt = max(s.nextAt, s.restTo)
@@ -66,8 +67,8 @@ func (m *Moves) advance(g *ledGroup, s *sweep, now int64) {
 
 func signalTime(users int) time.Duration { return time.Duration(users) * time.Second / signalsPerSec }
 
-func (g *ledGroup) signal(users []uint32) {
+func (g *ledGroup) signal(users []uint32, updatable bool) {
 	for _, n := range users {
-		g.told[n] = struct{}{}
+		g.told.add(n, updatable)
 	}
 }

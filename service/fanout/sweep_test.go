@@ -22,7 +22,7 @@ func TestSignalsArePaced(t *testing.T) {
 			var last chat.UserID
 			for i := range size {
 				last = chat.UserID(fmt.Sprint("u", i))
-				m.Follow(last, e)
+				m.Follow(last, e, Signals)
 				sink.MembersChanged(1, "c", []chat.Change{{User: last, Role: chat.Writer}})
 			}
 			go m.Run(t.Context())
@@ -77,7 +77,7 @@ func TestRepeatedSlotMovesStarveNobody(t *testing.T) {
 		var slots []shard.Slot
 		for i := range size {
 			name := fmt.Sprint("u", i)
-			m.Follow(chat.UserID(name), e)
+			m.Follow(chat.UserID(name), e, Signals)
 			m.Imported(1, 1, []byte(name), []byte(name), true)
 			slots = append(slots, shard.SlotOfBytes([]byte(name)))
 		}

@@ -15,6 +15,12 @@ const eachBytesSoft = 256 << 10
 // key needs a view that was opened after the placement map was compared, so it shares none with reads that have a key.
 type sharedViews map[viewKey]fsm.View
 
+func (s sharedViews) close() {
+	for _, v := range s {
+		v.Close() //nolint:errcheck // a view is read-only, so a failed Close loses no data
+	}
+}
+
 type viewKey struct {
 	group shard.GroupID
 	keyed bool
@@ -28,11 +34,7 @@ func (r *Router) answerEach(ctx context.Context, dst, req []byte) ([]byte, error
 		return dst, err
 	}
 	views := make(sharedViews)
-	defer func() {
-		for _, v := range views {
-			v.Close() //nolint:errcheck // a view is read-only, so a failed Close loses no data
-		}
-	}()
+	defer views.close()
 	var q groupRequest
 	type numbered struct {
 		part   int
@@ -59,6 +61,26 @@ func (r *Router) answerEach(ctx context.Context, dst, req []byte) ([]byte, error
 		dst = appendPart(dst, a.part, nil, a.answer)
 	}
 	return dst, err
+}
+
+// ReadLed serves reads without a key from one view of a group that this node leads, although no other node has sent them. The responses
+// hold under any placement map in which the group has the returned [shard.Map.SlotSum]. A read that fails gets a nil response.
+func (r *Router) ReadLed(g shard.GroupID, requests [][]byte) (responses [][]byte, slotSum uint64) {
+	m := r.m.Load()
+	if m == nil {
+		return nil, 0
+	}
+	views := make(sharedViews)
+	defer views.close()
+	q := groupRequest{group: g, hasSum: true, sum: m.SlotSum(g)}
+	responses = make([][]byte, len(requests))
+	for i := range requests {
+		q.request = requests[i]
+		if response, _, err := r.answerGroup(&q, views); err == nil {
+			responses[i] = response
+		}
+	}
+	return responses, q.sum
 }
 
 // answerGroup serves one part of a multi-group read. If the part stays unanswered, the caller asks again.

@@ -71,7 +71,8 @@ func New(tb testing.TB) *Cluster {
 	}
 	c.Bus = fanout.NewBus(func(chat.ConvID) bool { return c.leader() == "n1" })
 	c.Moves = fanout.NewMoves(c)
-	c.Follows = fanout.NewFollows(c.Moves, func(chat.UserID, bool) {})
+	c.Moves.SendUpdates(c.readLed)
+	c.Follows = fanout.NewFollows(c.Moves, func(chat.UserID, fanout.Interest) {})
 	c.machine = fsm.New(group, conv.New(), user.New())
 	c.machine.SetSink(sink{c.Bus, c.Moves.Group(group)})
 	c.Moves.Lead(group)
@@ -303,6 +304,17 @@ func (c *Cluster) ReadEach(_ context.Context, parts []router.GroupRead, _ time.D
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return AnswerEach(c.store, c.index, parts)
+}
+
+// readLed implements [fanout.ReadLed].
+func (c *Cluster) readLed(g shard.GroupID, requests [][]byte) (responses [][]byte, slotSum uint64) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, request := range requests {
+		response, _ := answer(fsmtest.View{Reader: c.store, Applied: c.index}, request) // the session's own read will report an error
+		responses = append(responses, response)
+	}
+	return responses, c.shards.SlotSum(g)
 }
 
 // sink receives the events of the state machine.

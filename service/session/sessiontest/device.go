@@ -39,7 +39,7 @@ func Config() *session.Config {
 // Deps returns the dependencies for a session on this cluster.
 func (c *Cluster) Deps() *session.Deps {
 	return &session.Deps{
-		Backend: c, Marks: writes.NewMarks(c), Accesses: session.NewAccesses(c), Follow: c.Follows.OpenAfter, Tails: c.Tails,
+		Backend: c, Marks: writes.NewMarks(c), Accesses: session.NewAccesses(c), Follow: c.Follows.OpenList, Tails: c.Tails,
 		Verify: Verify, Registry: session.NewRegistry(), Sender: writes.NewSender(writes.SenderDeps{Backend: c}),
 		Node: "n1", Logger: slog.New(slog.DiscardHandler),
 	}

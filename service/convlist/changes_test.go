@@ -1,0 +1,81 @@
+package convlist_test
+
+import (
+	"context"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/service/fanout"
+	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/service/session/sessiontest"
+	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/shard/router"
+	"github.com/chatnode/chatnode/wire"
+)
+
+// countedReads is a backend that counts the reads of conversation lists.
+type countedReads struct {
+	session.Backend
+	reads atomic.Int64
+}
+
+func (b *countedReads) ReadEach(ctx context.Context, parts []router.GroupRead, wait time.Duration) error {
+	b.reads.Add(1)
+	return b.Backend.ReadEach(ctx, parts, wait)
+}
+
+// Bob follows his list while messages arrive in two conversations. One notification is lost on its way to his session.
+func TestUpdatesNeedNoReadUnlessOneIsLost(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := sessiontest.New(t)
+		c.Do(t, fsm.RaiseLevel{To: fsm.Level2})
+		c.Room(t, "a", "bob")
+		c.Room(t, "b", "bob")
+		deps, backend := c.Deps(), &countedReads{Backend: c}
+		var lose atomic.Bool
+		deps.Backend = backend
+		deps.Follow = func(user chat.UserID, s fanout.ListSubscription) func() {
+			moved := s.Moved
+			s.Moved = func(g shard.GroupID, u *fanout.Update) {
+				if !lose.Swap(false) {
+					moved(g, u)
+				}
+			}
+			return c.Follows.OpenList(user, s)
+		}
+		bob := sessiontest.Login(t, sessiontest.Config(), deps, "bob", "phone")
+		bob.Send(`{"type":"feed","ref":1}`)
+		bob.Answer(1)
+		time.Sleep(time.Second)
+		backend.reads.Store(0)
+		expect := func(unread uint64, rows int, reads int64) {
+			t.Helper()
+			began := time.Now()
+			bob.Find("the update", func(r *wire.Reply) bool {
+				return r.Ref == 0 && r.Feed.TotalUnread == unread && len(r.Feed.Rows) == rows
+			})
+			if got := backend.reads.Load(); got != reads || time.Since(began) > 0 {
+				t.Errorf("with %d unread messages, the list was read %d times, want %d; the update took %v", unread, got, reads, time.Since(began))
+			}
+			synctest.Wait()
+		}
+
+		c.Say(t, "a", 1, "one")
+		expect(1, 1, 0)
+		c.Say(t, "b", 1, "two")
+		expect(2, 1, 0)
+
+		time.Sleep(time.Second)
+		lose.Store(true)
+		c.Say(t, "a", 2, "three")
+		synctest.Wait()
+		c.Say(t, "b", 2, "four")
+		expect(4, 2, 1)
+		c.Say(t, "a", 3, "five")
+		expect(5, 1, 1)
+	})
+}
