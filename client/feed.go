@@ -217,7 +217,8 @@ func (c *Client) watchLive(ctx context.Context, w *feedWatch, q *FeedQuery, part
 		w.token, w.totals, w.lost = "", nil, false
 		c.mu.Unlock()
 		if f != nil && (len(rows) > 0 || !lost) {
-			if f.Rows = rows; !yield(*f, nil) {
+			f.Rows = rows
+			if !yield(*f, nil) {
 				return false
 			}
 		}

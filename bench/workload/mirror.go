@@ -67,8 +67,9 @@ func (l *Workload) startMirrors(ctx context.Context) {
 	}
 	for _, m := range l.mirrors {
 		watching.Go(func() {
-			for m.watch(ctx); l.pause(ctx, 200*time.Millisecond); { // the node may be down, or lack the feature level
+			for ctx.Err() == nil {
 				m.watch(ctx)
+				l.pause(ctx, 200*time.Millisecond) // the node may be down, or lack the feature level
 			}
 		})
 	}
@@ -109,7 +110,8 @@ func (m *mirror) shown() (rows map[chat.ConvID]wire.FeedRow, unread uint64) {
 	defer m.mu.Unlock()
 	rows = make(map[chat.ConvID]wire.FeedRow)
 	for conv, row := range m.rows {
-		if row.Version, row.Delivered = 0, 0; !row.Deleted && !row.Excluded {
+		if !row.Deleted && !row.Excluded {
+			row.Version, row.Delivered = 0, 0
 			rows[conv] = row
 		}
 	}

@@ -75,7 +75,8 @@ type Update struct {
 // Answers reports whether the update can replace a read of the group, for a client that has the changes up to the log index `position`. It
 // cannot if the client has missed a notification, or has already read further.
 func (u *Update) Answers(q *reads.FeedQuery, position, slotSum uint64) bool {
-	return u.Interest == InterestOf(q) && u.SlotSum == slotSum && u.After <= position && position < u.Index
+	sameRead := u.Interest == InterestOf(q) && u.SlotSum == slotSum
+	return sameRead && u.After <= position && position < u.Index
 }
 
 // ReadLed executes read requests in a Raft group that this node leads, and returns the group's [shard.Map.SlotSum] for which the responses
