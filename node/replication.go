@@ -297,9 +297,9 @@ func (s feedSink) Delivered(id chat.ConvID, user chat.UserID, read, delivered ch
 }
 
 // readUpdates implements [fanout.ReadLed]. An overloaded node reads none, because sessions combine signals while they are postponed.
-func (n *Node) readUpdates(g shard.GroupID, requests [][]byte) (responses [][]byte, slotSum uint64) {
+func (n *Node) readUpdates(g shard.GroupID, requests [][]byte) (responses [][]byte, slotSum, base uint64) {
 	if n.cpu.Delay() > 0 {
-		return nil, 0
+		return nil, 0, 0
 	}
 	return n.router.ReadLed(g, requests)
 }

@@ -9,10 +9,10 @@ import (
 )
 
 // appendUpdateHead appends the body of a kindUpdate item, except for the response with which it ends:
-// user str8 ‖ interest uvarint ‖ after uvarint ‖ index uvarint ‖ slot sum uvarint.
+// user str8 ‖ interest uvarint ‖ after uvarint ‖ index uvarint ‖ slot sum uvarint ‖ base uvarint.
 func appendUpdateHead(dst []byte, user chat.UserID, u *fanout.Update) []byte {
 	dst = appendStr8(dst, string(user))
-	for _, n := range [...]uint64{uint64(u.Interest), u.After, u.Index, u.SlotSum} {
+	for _, n := range [...]uint64{uint64(u.Interest), u.After, u.Index, u.SlotSum, u.Base} {
 		dst = binary.AppendUvarint(dst, n)
 	}
 	return dst
@@ -26,7 +26,7 @@ func readUpdate(body []byte) (chat.UserID, *fanout.Update, error) {
 	}
 	var u fanout.Update
 	var interest uint64
-	for _, field := range [...]*uint64{&interest, &u.After, &u.Index, &u.SlotSum} {
+	for _, field := range [...]*uint64{&interest, &u.After, &u.Index, &u.SlotSum, &u.Base} {
 		value, n := binary.Uvarint(rest)
 		if n <= 0 {
 			return "", nil, errFrame

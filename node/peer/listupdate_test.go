@@ -9,8 +9,8 @@ import (
 
 // The first seed is the encoding of feature level 9, which nodes of different releases exchange.
 func FuzzReadUpdate(f *testing.F) {
-	const golden = "\x03ann\x0b\x05\xac\x02\x07rows"
-	want := &fanout.Update{Interest: 11, After: 5, Index: 300, SlotSum: 7, Response: []byte("rows")}
+	const golden = "\x03ann\x0b\x05\xac\x02\x07\x09rows"
+	want := &fanout.Update{Interest: 11, After: 5, Index: 300, SlotSum: 7, Base: 9, Response: []byte("rows")}
 	if user, got, err := readUpdate([]byte(golden)); err != nil || user != "ann" || !reflect.DeepEqual(got, want) {
 		f.Errorf("decoded %+v for %q: %v", got, user, err)
 	}

@@ -36,12 +36,12 @@ func (c changes) groups() (all []shard.GroupID) {
 	return all
 }
 
-// responses returns the updates that can replace a read, by Raft group.
-func (c changes) responses(q *reads.FeedQuery, known groupIndexes, m *shard.Map) map[shard.GroupID][]byte {
-	usable := make(map[shard.GroupID][]byte)
+// usable returns the updates that can replace a read, by Raft group.
+func (c changes) usable(q *reads.FeedQuery, known groupIndexes, m *shard.Map) map[shard.GroupID]*fanout.Update {
+	usable := make(map[shard.GroupID]*fanout.Update)
 	for _, one := range c {
 		if one.update != nil && one.update.Answers(q, known[one.group], m.SlotSum(one.group)) {
-			usable[one.group] = one.update.Response
+			usable[one.group] = one.update
 		}
 	}
 	return usable

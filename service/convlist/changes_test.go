@@ -79,3 +79,27 @@ func TestUpdatesNeedNoReadUnlessOneIsLost(t *testing.T) {
 		expect(5, 1, 1)
 	})
 }
+
+// A delivery changes a row without a notification. Bob's second device reads that row, so the next update must not repeat it.
+func TestUpdatesOmitWhatTheClientHasRead(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := sessiontest.New(t)
+		c.Do(t, fsm.RaiseLevel{To: fsm.Level2})
+		c.Room(t, "a", "bob")
+		c.Room(t, "b", "bob")
+		c.Say(t, "a", 1, "one")
+		deps := c.Deps()
+		phone := sessiontest.Login(t, sessiontest.Config(), deps, "bob", "phone")
+		phone.Send(`{"type":"feed","ref":1}`)
+		phone.Answer(1)
+		phone.Send(`{"type":"mark","ref":2,"marks":[{"conv":"a","delivered":2}]}`)
+		phone.Answer(2)
+		tablet := sessiontest.Login(t, sessiontest.Config(), deps, "bob", "tablet")
+		tablet.Send(`{"type":"feed","ref":1}`)
+		tablet.Answer(1)
+		time.Sleep(time.Second)
+
+		c.Say(t, "b", 1, "two")
+		tablet.Find("one row", func(r *wire.Reply) bool { return r.Ref == 0 && len(r.Feed.Rows) == 1 && r.Feed.Rows[0].Conv == "b" })
+	})
+}

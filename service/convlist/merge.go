@@ -8,6 +8,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/service/blocking"
+	"github.com/chatnode/chatnode/service/fanout"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
@@ -19,8 +20,8 @@ type groupFeeds map[shard.GroupID]reads.Feed
 // feedBounds says what each Raft group may leave out, and what it must have.
 type feedBounds struct {
 	known    feedPosition
-	versions map[shard.GroupID]uint64 // from the list index; may be nil
-	received map[shard.GroupID][]byte // the responses of the groups that need not be asked; may be nil
+	versions map[shard.GroupID]uint64         // from the list index; may be nil
+	received map[shard.GroupID]*fanout.Update // the responses of the groups that need not be asked; may be nil
 }
 
 // reads returns the request for each Raft group. A group gets only its own share of a filter's conversation IDs, because the requests for all
@@ -102,7 +103,9 @@ func (a groupFeeds) ask(
 		return nil, err
 	}
 	for i := range parts {
-		parts[i].Answer, parts[i].Answered = bounds.received[parts[i].Group]
+		if update := bounds.received[parts[i].Group]; update != nil {
+			parts[i].Answer, parts[i].Answered = update.Response, true
+		}
 	}
 	if slices.ContainsFunc(parts, func(p router.GroupRead) bool { return !p.Answered }) {
 		if err := b.ReadEach(ctx, parts, feedWait); err != nil {
@@ -122,7 +125,11 @@ func (a groupFeeds) ask(
 		if err != nil {
 			return nil, chat.E("feed", chat.Internal, "cannot load the conversation list: cannot decode the response from a Raft group", err)
 		}
-		if f.Index >= bounds.known.groups[p.Group] { // an older log index comes from a former leader
+		position := bounds.known.groups[p.Group]
+		if update := bounds.received[p.Group]; update != nil && !f.More { // with more rows, the last one is the pagination cursor
+			f.Rows = slices.DeleteFunc(f.Rows, func(row reads.FeedRow) bool { return update.Known(&row, position) })
+		}
+		if f.Index >= position { // an older log index comes from a former leader
 			a[p.Group] = f
 		}
 	}

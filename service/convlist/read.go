@@ -13,6 +13,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/service/fanout"
 	"github.com/chatnode/chatnode/service/guest"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
@@ -132,9 +133,9 @@ type feedRead struct {
 	silent   []shard.GroupID // those that did not respond
 	anyEmpty bool            // some of them have nothing for the user
 
-	indexed  uint64                   // the position in the list index that the read has reached; 0 if it has not advanced
-	versions map[shard.GroupID]uint64 // for [reads.FeedQuery.MinVersion]
-	received map[shard.GroupID][]byte // the responses that leaders have sent with their signals
+	indexed  uint64                           // the position in the list index that the read has reached; 0 if it has not advanced
+	versions map[shard.GroupID]uint64         // for [reads.FeedQuery.MinVersion]
+	received map[shard.GroupID]*fanout.Update // the responses that leaders have sent with their signals
 }
 
 // gather reads the rows that the client lacks. With last messages, those are all rows if the sync token was issued without last messages
@@ -173,7 +174,7 @@ func (r *feedRead) ask(ctx context.Context, b Backend, m *shard.Map, groups []sh
 	groups, r.indexed, r.received = r.left.prepare(b, m, groups), 0, nil // the responses to an earlier call are replaced
 	if r.whole = len(groups) == 0; !r.whole {
 		groups = slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(groups))), func(g shard.GroupID) bool { return m.SlotSum(g) == 0 })
-		r.received = r.changed.responses(&q, r.known.groups, m)
+		r.received = r.changed.usable(&q, r.known.groups, m)
 		return r.askGroups(ctx, b, groups, q)
 	}
 	at := router.Locate(ctx, b, m, q.User)

@@ -69,6 +69,7 @@ type Update struct {
 	After    uint64   // the response has the rows that changed after this log index, which is that of the user's previous notification
 	Index    uint64   // the response is at least as recent as this log index
 	SlotSum  uint64   // of the group in the leader's placement map
+	Base     uint64   // by which the versions of the rows exceed the log indexes of their changes
 	Response []byte   // an encoded [reads.Feed]
 }
 
@@ -79,9 +80,14 @@ func (u *Update) Answers(q *reads.FeedQuery, position, slotSum uint64) bool {
 	return sameRead && u.After <= position && position < u.Index
 }
 
-// ReadLed executes read requests in a Raft group that this node leads, and returns the group's [shard.Map.SlotSum] for which the responses
-// hold. It may omit any response by leaving it nil, or by returning fewer.
-type ReadLed func(g shard.GroupID, requests [][]byte) (responses [][]byte, slotSum uint64)
+// Known reports whether a client at that position already has a row of the response, so that a read would have omitted it.
+func (u *Update) Known(row *reads.FeedRow, position uint64) bool {
+	return row.Version <= u.Base+position
+}
+
+// ReadLed executes read requests in a Raft group that this node leads, and returns the responses with their [Update.SlotSum] and
+// [Update.Base]. It may omit any response by leaving it nil, or by returning fewer.
+type ReadLed func(g shard.GroupID, requests [][]byte) (responses [][]byte, slotSum, base uint64)
 
 // SendUpdates makes m add updates to its signals. Call it before [Moves.Run].
 func (m *Moves) SendUpdates(read ReadLed) { m.readLed = read }
@@ -115,8 +121,8 @@ func (m *Moves) tell(ctx context.Context, g *ledGroup) {
 		}
 	}
 	if len(batch.requests) > 0 {
-		responses, slotSum := m.readLed(g.id, batch.requests)
-		batch.send(g.id, index, responses, slotSum)
+		responses, slotSum, base := m.readLed(g.id, batch.requests)
+		batch.send(g.id, responses, Update{Index: index, SlotSum: slotSum, Base: base})
 	}
 }
 
@@ -162,11 +168,13 @@ func (b *updateBatch) add(n notice, f following) bool {
 	return true
 }
 
-func (b *updateBatch) send(g shard.GroupID, index uint64, responses [][]byte, slotSum uint64) {
+// send notifies the recipients. `shared` has the fields that all updates have in common.
+func (b *updateBatch) send(g shard.GroupID, responses [][]byte, shared Update) {
 	for i, r := range b.recipients {
 		var u *Update
 		if i < len(responses) && len(responses[i]) > 0 && len(responses[i]) <= updateBytesMax {
-			u = &Update{Interest: r.interest, After: r.after, Index: index, SlotSum: slotSum, Response: responses[i]}
+			u = new(shared)
+			u.Interest, u.After, u.Response = r.interest, r.after, responses[i]
 		}
 		r.FeedMoved(r.user, g, u)
 	}

@@ -35,7 +35,7 @@ func teaRoom(t *testing.T, size int, interest Interest) (m *Moves, sink GroupMov
 	t.Helper()
 	source := &members{in: map[chat.ConvID][]chat.UserID{}}
 	m, b = NewMoves(source), new(inbox)
-	m.SendUpdates(func(_ shard.GroupID, requests [][]byte) ([][]byte, uint64) { return requests, 7 })
+	m.SendUpdates(func(_ shard.GroupID, requests [][]byte) ([][]byte, uint64, uint64) { return requests, 7, 1000 })
 	sink = m.Group(1)
 	m.Lead(1)
 	sink.Moved(1, "elsewhere", 1)
@@ -77,6 +77,9 @@ func TestUpdatesFormAChain(t *testing.T) {
 		updates, _ := change(20)
 		if len(updates) != 1 {
 			t.Fatalf("after a pause, there are %d updates", len(updates))
+		}
+		if !updates[0].Known(&reads.FeedRow{Version: 1015}, 15) || updates[0].Known(&reads.FeedRow{Version: 1016}, 15) {
+			t.Error("after a slot move, the update mistakes which rows a client has")
 		}
 		for name, tt := range map[string]struct {
 			q                 reads.FeedQuery

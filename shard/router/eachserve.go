@@ -64,11 +64,12 @@ func (r *Router) answerEach(ctx context.Context, dst, req []byte) ([]byte, error
 }
 
 // ReadLed serves reads without a key from one view of a group that this node leads, although no other node has sent them. The responses
-// hold under any placement map in which the group has the returned [shard.Map.SlotSum]. A read that fails gets a nil response.
-func (r *Router) ReadLed(g shard.GroupID, requests [][]byte) (responses [][]byte, slotSum uint64) {
+// hold under any placement map in which the group has the returned [shard.Map.SlotSum]. A read that fails gets a nil response. The result
+// `base` is the view's [fsm.SlotOwnership.Base].
+func (r *Router) ReadLed(g shard.GroupID, requests [][]byte) (responses [][]byte, slotSum, base uint64) {
 	m := r.m.Load()
 	if m == nil {
-		return nil, 0
+		return nil, 0, 0
 	}
 	views := make(sharedViews)
 	defer views.close()
@@ -80,7 +81,15 @@ func (r *Router) ReadLed(g shard.GroupID, requests [][]byte) (responses [][]byte
 			responses[i] = response
 		}
 	}
-	return responses, q.sum
+	view := views[viewKey{group: g}]
+	if view == nil {
+		return nil, 0, 0
+	}
+	holding, err := fsm.ReadHolding(view, uint32(g))
+	if err != nil {
+		return nil, 0, 0
+	}
+	return responses, q.sum, holding.Version(0)
 }
 
 // answerGroup serves one part of a multi-group read. If the part stays unanswered, the caller asks again.

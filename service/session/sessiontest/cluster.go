@@ -307,14 +307,14 @@ func (c *Cluster) ReadEach(_ context.Context, parts []router.GroupRead, _ time.D
 }
 
 // readLed implements [fanout.ReadLed].
-func (c *Cluster) readLed(g shard.GroupID, requests [][]byte) (responses [][]byte, slotSum uint64) {
+func (c *Cluster) readLed(g shard.GroupID, requests [][]byte) (responses [][]byte, slotSum, base uint64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, request := range requests {
 		response, _ := answer(fsmtest.View{Reader: c.store, Applied: c.index}, request) // the session's own read will report an error
 		responses = append(responses, response)
 	}
-	return responses, c.shards.SlotSum(g)
+	return responses, c.shards.SlotSum(g), 0
 }
 
 // sink receives the events of the state machine.
