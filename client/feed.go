@@ -118,7 +118,7 @@ func (c *Client) feedsLost() {
 // row's Kind is 0, the conversation's title, members, visibility and custom data are unchanged.
 //
 // Without q.Token, the first result is one page; use [Client.Feed] to read further pages. No change is ever omitted.
-// Every result has the current TotalUnread, and may have no rows if only that has changed.
+// TotalUnread is current unless the result is Partial. A result has no rows if it only corrects that total.
 // A set of changes may span several results, and only the last of those results has a Token. If the server is
 // restored from a backup, the iterator ends with a [RewoundError]. Up to [wire.FeedListsMax] watches can have a filter.
 func (c *Client) WatchFeed(ctx context.Context, q FeedQuery) iter.Seq2[wire.Feed, error] {

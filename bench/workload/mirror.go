@@ -75,7 +75,7 @@ func (l *Workload) startMirrors(ctx context.Context) {
 	}
 }
 
-// watch builds the list anew, and updates it until an error occurs.
+// watch rebuilds the list, and updates it until an error occurs.
 func (m *mirror) watch(ctx context.Context) {
 	m.mu.Lock()
 	m.rows = make(map[chat.ConvID]wire.FeedRow)

@@ -28,7 +28,7 @@ func (b *countedReads) ReadEach(ctx context.Context, parts []router.GroupRead, w
 	return b.Backend.ReadEach(ctx, parts, wait)
 }
 
-// Bob follows his list while messages arrive in two conversations. One notification is lost on its way to his session.
+// A user follows the list while messages arrive in two conversations. One notification is lost on its way to the session.
 func TestUpdatesNeedNoReadUnlessOneIsLost(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := sessiontest.New(t)

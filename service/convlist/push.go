@@ -170,7 +170,9 @@ func (l *Live) pushFeed(p *feedPush) {
 				f.Rows[i].MsgNo++
 			}
 		}
-		if correctsTotal := p.partial && !f.Partial; (len(f.Rows) > 0 || correctsTotal) && !p.stopped {
+		correctsTotal := p.partial && !f.Partial
+		hasNews := len(f.Rows) > 0 || correctsTotal
+		if hasNews && !p.stopped {
 			p.partial = f.Partial
 			l.deps.Client.Push(f)
 		}

@@ -41,7 +41,7 @@ const (
 	InterestMax = Signals | withRows | withOpenOnly | withDetails
 )
 
-// InterestOf returns the interest in the responses to a query. It is [Signals] if a leader cannot repeat that query by itself.
+// InterestOf returns the interest in the responses to a query. It is [Signals] for a filtered query, because leaders do not store filters.
 func InterestOf(q *reads.FeedQuery) Interest {
 	if q.Filter != nil {
 		return Signals
