@@ -94,6 +94,8 @@ func (b *builder) call(ctx context.Context, r *Request, stream io.Writer) (reply
 		reply.Result, err = b.run(ctx, r.Run, stream)
 	case r.Read != nil:
 		reply.Rows, err = r.Read.in(b.stores.State)
+	case r.Reads != nil:
+		reply.Pages, err = readEach(b.stores.State, r.Reads)
 	case r.Members != nil:
 		reply.Members, err = r.Members.in(b.stores.State)
 	case r.Snapshot != nil:

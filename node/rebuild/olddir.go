@@ -132,28 +132,32 @@ func measure(ctx context.Context, r *datadir.Replica) (size OldSize, _ error) {
 	return size, err
 }
 
-func (d *localDir) fork(_ context.Context, g shard.GroupID, other *oldDir) (conv chat.ConvID, _ error) {
-	state, err := other.local.State.Group(g)
-	if err != nil {
-		return "", err
-	}
-	err = withView(state, func(v *store.View) (err error) {
-		conv, err = d.forkFrom(g, v)
-		return err
-	})
-	return conv, err
+func (d *localDir) fork(_ context.Context, g shard.GroupID, other *oldDir) (chat.ConvID, error) {
+	return d.forkFrom(g, func(wanted []verify.Root) ([]verify.Root, error) { return other.local.roots(&RootsRequest{g, wanted}) })
 }
 
-func (d *localDir) forkFrom(g shard.GroupID, other fsm.Reader) (conv chat.ConvID, _ error) {
+func (d *localDir) forkFrom(g shard.GroupID, other func([]verify.Root) ([]verify.Root, error)) (conv chat.ConvID, _ error) {
 	state, err := d.State.Group(g)
 	if err != nil {
 		return "", err
 	}
 	err = withView(state, func(v *store.View) (err error) {
-		conv, err = verify.Fork(v, other, uint32(g))
+		conv, err = verify.ForkFrom(v, uint32(g), other)
 		return err
 	})
 	return conv, err
+}
+
+func (d *localDir) roots(r *RootsRequest) (roots []verify.Root, _ error) {
+	state, err := d.State.Group(r.Group)
+	if err != nil {
+		return nil, err
+	}
+	err = withView(state, func(v *store.View) (err error) {
+		roots, err = verify.Roots(v, uint32(r.Group), r.Wanted)
+		return err
+	})
+	return roots, err
 }
 
 func (d *localDir) snapshot(ctx context.Context, g shard.GroupID, to io.Writer) error {

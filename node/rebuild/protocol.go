@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm/conv/verify"
 	"github.com/chatnode/chatnode/internal/humanize"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/service/backup"
@@ -30,6 +31,7 @@ type Request struct {
 	// These concern the new Raft groups.
 	Run      *RunRequest      `json:",omitempty"`
 	Read     *ReadRequest     `json:",omitempty"`
+	Reads    []ReadRequest    `json:",omitempty"`
 	Members  *MembersRequest  `json:",omitempty"`
 	Snapshot *SnapshotRequest `json:"Send,omitempty"`
 	Bucket   *BucketRequest   `json:",omitempty"`
@@ -37,16 +39,15 @@ type Request struct {
 	// These concern the data of the old cluster.
 	Examine *shard.GroupID `json:",omitempty"`
 	Fork    *ForkRequest   `json:",omitempty"`
+	Roots   *RootsRequest  `json:",omitempty"`
 	Log     *LogRequest    `json:",omitempty"`
 	File    *files.Copy    `json:",omitempty"`
 }
 
 // readsOldDir reports whether the request is for the node's abandoned data directory. Attachments are not in there.
 func (r *Request) readsOldDir() bool {
-	if r.Read != nil {
-		return r.Read.Old
-	}
-	return r.Examine != nil || r.Fork != nil || r.Log != nil
+	comparesReplicas := r.Fork != nil || r.Roots != nil
+	return comparesReplicas || r.Examine != nil || r.Log != nil
 }
 
 // Reply is the response to a [Request]. Snapshots and attachments are streamed before it.
@@ -55,6 +56,8 @@ type Reply struct {
 	Open    *OpenReply      `json:"Opened,omitempty"`
 	Result  Result          `json:",omitzero"`  // for a RunRequest
 	Rows    []Row           `json:",omitempty"` // for a ReadRequest
+	Pages   [][]Row         `json:",omitempty"` // for Reads, in order
+	Roots   []verify.Root   `json:",omitempty"`
 	Members []chat.UserID   `json:",omitempty"`
 	Examine *OldReplicaInfo `json:"Examined,omitempty"`
 	Fork    chat.ConvID     `json:",omitempty"`
@@ -100,7 +103,7 @@ type RunRequest struct {
 // ReadRequest asks for the first rows of a key range.
 type ReadRequest struct {
 	Group        shard.GroupID
-	Old          bool // in the node's directory of the old cluster
+	Old          bool // never set; part of the released encoding
 	Lower, Upper []byte
 	Reverse      bool
 	Limit        int
@@ -122,6 +125,12 @@ type SnapshotRequest struct {
 type ForkRequest struct {
 	Group shard.GroupID
 	With  int
+}
+
+// RootsRequest asks for the Merkle roots of conversations in an old replica; see [verify.Roots].
+type RootsRequest struct {
+	Group  shard.GroupID
+	Wanted []verify.Root
 }
 
 // LogRequest asks for the first entries of an old replica's log that follow an index.

@@ -29,17 +29,25 @@ type Layout struct {
 // webhook. It must therefore first run before the restore appends entries of its own, or the webhooks would skip those.
 func (b *builder) reconcile(ctx context.Context, g shard.GroupID, l *Layout) (_ []Row, _ Admin, err error) {
 	all := &allGroups{ctx: ctx, builder: b, Layout: l, views: map[shard.GroupID]*store.View{}}
+	for _, node := range b.nodes {
+		all.batches = append(all.batches, newBatch(node))
+	}
 	defer func() {
 		for _, v := range all.views {
 			err = errors.Join(err, v.Close())
 		}
 	}()
-	err = webhook.Rewind(all, uint32(g), func(s shard.Slot) (changes.Offset, error) { return changes.End(all, uint32(l.Slots[s]), s) })
-	if err != nil {
-		return nil, Admin{}, err
+	for {
+		admin, err := all.reconcile(uint32(g))
+		if all.complete() {
+			return all.writes, Admin{admin.User, admin.CreatedMS}, err
+		}
+		for _, batch := range all.batches {
+			if err := batch.fetch(ctx); err != nil {
+				return nil, Admin{}, err
+			}
+		}
 	}
-	admin, err := user.Reconcile(all, uint32(g))
-	return all.writes, Admin{admin.User, admin.CreatedMS}, err
 }
 
 // allGroups implements [user.Cluster]. It only records the writes.
@@ -48,14 +56,30 @@ type allGroups struct {
 	ctx     context.Context //nolint:containedctx // the methods of fsm.Reader have no context parameter
 	builder *builder
 	views   map[shard.GroupID]*store.View // of the local groups that have been read
+	batches []*batch                      // for each node
 	writes  []Row
+}
+
+// reconcile computes the writes for a Raft group. They are valid only if [allGroups.complete] is true afterwards.
+func (a *allGroups) reconcile(g uint32) (user.Account, error) {
+	a.writes = nil
+	err := webhook.Rewind(a, g, func(s shard.Slot) (changes.Offset, error) { return changes.End(a, uint32(a.Slots[s]), s) })
+	if err != nil {
+		return user.Account{}, err
+	}
+	return user.Reconcile(a, g)
+}
+
+// complete reports whether all reads of other nodes' rows have returned the real ones.
+func (a *allGroups) complete() bool {
+	return !slices.ContainsFunc(a.batches, func(b *batch) bool { return len(b.wanted) > 0 })
 }
 
 // readerOf returns the Raft group of a key.
 func (a *allGroups) readerOf(key []byte) (fsm.Reader, error) {
 	g := shard.GroupID(binary.BigEndian.Uint32(key))
 	if node := a.Nodes[g-1]; node != a.builder.self {
-		return remoteRows{a.ctx, a.builder.nodes[node], ReadRequest{Group: g}}, nil
+		return remoteRows{a.ctx, a.batches[node], ReadRequest{Group: g}}, nil
 	}
 	if a.views[g] == nil {
 		state, err := a.builder.stores.State.Group(g)
@@ -116,6 +140,9 @@ const usersAtOnce = 10_000
 
 // Members implements [user.Cluster].
 func (a *allGroups) Members(users []chat.UserID) (members []chat.UserID, _ error) {
+	if !a.complete() { // the result would be discarded
+		return nil, nil
+	}
 	groups := make([][]shard.GroupID, len(a.builder.nodes))
 	for i, node := range a.Nodes {
 		groups[node] = append(groups[node], shard.GroupID(i+1))

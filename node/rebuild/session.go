@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm/conv/verify"
 	"github.com/chatnode/chatnode/internal/humanize"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/service/backup"
@@ -109,9 +110,12 @@ func (s *session) serveOldDir(ctx context.Context, r *Request) (reply Reply, err
 	case r.Examine != nil:
 		reply.Examine, err = s.old.examine(ctx, *r.Examine)
 	case r.Fork != nil:
-		reply.Fork, err = s.old.forkFrom(r.Fork.Group, remoteRows{ctx, s.nodes[r.Fork.With], ReadRequest{Group: r.Fork.Group, Old: true}})
-	case r.Read != nil:
-		reply.Rows, err = r.Read.in(s.old.State)
+		reply.Fork, err = s.old.forkFrom(r.Fork.Group, func(wanted []verify.Root) ([]verify.Root, error) {
+			theirs, err := s.nodes[r.Fork.With].call(ctx, &Request{Roots: &RootsRequest{r.Fork.Group, wanted}}, nil)
+			return theirs.Roots, err
+		})
+	case r.Roots != nil:
+		reply.Roots, err = s.old.roots(r.Roots)
 	default:
 		reply.Entries, err = s.old.readLog(r.Log)
 	}
