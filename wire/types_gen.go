@@ -1000,7 +1000,7 @@ type FeedRow struct {
 	Mentioned       bool
 	Deleted         bool // True if the conversation was deleted. Remove the row.
 	MutedUntilMS    int64
-	Kind            chat.Kind // The kind of conversation. Omitted if the title and members have not changed since the sync token.
+	Kind            chat.Kind // The kind of conversation. May be omitted if the title and members have not changed since the sync token.
 	Title           string
 	Avatar          string        // The URL path of the conversation's uploaded avatar, if any. Sent only together with kind.
 	Data            chat.Data     // The conversation's custom data, if the request set last. Sent only together with kind.

@@ -147,6 +147,21 @@ func TestBlock(t *testing.T) {
 	write(4, "bob", "ann", chat.OK)
 }
 
+// TestFirstRowHasItsCard covers a direct conversation that exists before the recipient's list shows it.
+func TestFirstRowHasItsCard(t *testing.T) {
+	l := newFeeds(t)
+	direct := chat.DirectID("ann", "bob")
+	l.Must(t, now, conv.SetMark{Conv: direct, User: "ann", Device: "phone", Mask: rows.Blocks, Flags: rows.Blocks})
+	before := feedOf(t, l, reads.FeedQuery{User: "bob"})
+	first := fsmtest.Send(direct, "ann", id(1), "hi")
+	first.Direct = "bob"
+	l.Must(t, now, first)
+	after := feedOf(t, l, reads.FeedQuery{User: "bob", After: before.Index})
+	if len(before.Rows) != 0 || len(after.Rows) != 1 || after.Rows[0].Card == nil {
+		t.Errorf("the rows are %+v and then %+v, want none and then one with a card", before.Rows, after.Rows)
+	}
+}
+
 // moves is a sink that keeps what it hears of feeds.
 type moves struct {
 	lastEntry

@@ -225,7 +225,7 @@ var feedRow = declared("FeedRow", "is one conversation in a user's conversation 
 	optional("mentioned", boolean),
 	optional("deleted", boolean, "True if the conversation was deleted. Remove the row."),
 	optional("muted_until", unixMS),
-	optional("kind", convKind, "The kind of conversation. Omitted if the title and members have not changed since the sync token."),
+	optional("kind", convKind, "The kind of conversation. May be omitted if the title and members have not changed since the sync token."),
 	optional("title", text),
 	optional("avatar", text, "The URL path of the conversation's uploaded avatar, if any. Sent only together with kind."),
 	optional("data", customData, "The conversation's custom data, if the request set last. Sent only together with kind."),

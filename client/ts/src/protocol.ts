@@ -205,7 +205,7 @@ export interface FeedRow {
   /** True if the conversation was deleted. Remove the row. */
   deleted?: boolean;
   muted_until?: number;
-  /** The kind of conversation. Omitted if the title and members have not changed since the sync token. */
+  /** The kind of conversation. May be omitted if the title and members have not changed since the sync token. */
   kind?: Kind;
   title?: string;
   /** The URL path of the conversation's uploaded avatar, if any. Sent only together with kind. */

@@ -291,7 +291,8 @@ func (l *List) page(q *FeedQuery) Feed {
 
 func (l *List) row(c *Listed, after uint64) FeedRow {
 	row := c.FeedRow
-	if c.cardIndex > after && !c.Deleted {
+	mayBeNew := c.card.Kind == chat.Direct // it can be older than its first message, until which it is hidden
+	if needsCard := mayBeNew || c.cardIndex > after; needsCard && !c.Deleted {
 		row.Card = &c.card
 	}
 	l.eachUnreadMention(c, func(chat.Seq) { row.Mentions++ })
