@@ -75,7 +75,7 @@ func (u *mixedUser) connect(ctx context.Context, due time.Duration) error {
 func (u *mixedUser) followList(ctx context.Context, c *client.Client, listed func()) {
 	defer listed()
 	u.mu.Lock()
-	q := client.FeedQuery{Token: u.syncToken, Conversations: previewRooms, Entries: previewEntries}
+	q := client.FeedQuery{Token: u.syncToken, Conversations: previewRooms, Entries: previewEntries, Last: true}
 	u.mu.Unlock()
 	for feed, err := range c.WatchFeed(ctx, q) {
 		if !u.p.check(ctx, err) {
@@ -84,12 +84,10 @@ func (u *mixedUser) followList(ctx context.Context, c *client.Client, listed fun
 		u.p.actions[actListUpdate].Add(1)
 		u.mu.Lock()
 		u.syncToken = cmp.Or(feed.Token, u.syncToken)
-		for _, row := range feed.Rows {
-			if r := u.room(row.Conv); r != nil {
-				r.head = max(r.head, row.Head)
-			}
-		}
 		u.mu.Unlock()
+		for i := range feed.Rows {
+			u.receiveRow(&feed.Rows[i])
+		}
 		for _, page := range feed.Pages {
 			if r := u.room(page.Conv); r != nil {
 				u.receiveLatest(ctx, c, r, page.Entries)
@@ -98,6 +96,23 @@ func (u *mixedUser) followList(ctx context.Context, c *client.Client, listed fun
 		listed()
 		u.listDue.Notify()
 	}
+}
+
+// receiveRow notes the latest position of a conversation. If the client lacks only the entry that the row has, it takes that.
+func (u *mixedUser) receiveRow(row *wire.FeedRow) {
+	r := u.room(row.Conv)
+	if r == nil {
+		return
+	}
+	u.mu.Lock()
+	next := r.have + 1
+	u.mu.Unlock()
+	if e, ok := row.Entry(); ok && e.Seq == next {
+		u.receive(r, []chat.Entry{e})
+	}
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	r.head = max(r.head, row.Head)
 }
 
 // refresh reads the latest messages of a conversation if the list is ahead of them and no subscription delivers them.

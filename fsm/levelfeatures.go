@@ -210,6 +210,7 @@ var levelFeatures = map[Level][]FeatureArea{
 			"moving accounts to another identity provider",
 			"a password from `chatnode user reset` ends when the identity provider rejects its user",
 		}},
+		{"Conversations", []string{"[list rows](../guides/conversations.md#conversation-list) that contain a short message completely"}},
 		{"Integrations", []string{"retries of messages whose [labels](../guides/before-send-webhook.md#buttons-and-polls) a webhook rewrites differently each time"}},
 		{"Operations", []string{"a [preferred zone](three-regions.md#choose-the-preferred-zone) for leaders"}},
 	},

@@ -1988,6 +1988,14 @@ func appendLastMessage(dst []byte, v *LastMessage) []byte {
 		dst = append(dst, `,"blocked":`...)
 		dst = strconv.AppendBool(dst, v.Blocked)
 	}
+	if v.Device != "" {
+		dst = append(dst, `,"device":`...)
+		dst = AppendString(dst, string(v.Device))
+	}
+	if v.Salt != (chat.Salt{}) {
+		dst = append(dst, `,"salt":`...)
+		dst = appendHex(dst, v.Salt[:])
+	}
 	return dst
 }
 

@@ -977,6 +977,14 @@ func (d *Decoder) readLastMessage(name string, v *LastMessage) {
 			if o.once(d, fBlocked) {
 				v.Blocked = d.bool(key)
 			}
+		case "device":
+			if o.once(d, fDevice) {
+				v.Device = chat.DeviceID(d.string(key))
+			}
+		case "salt":
+			if o.once(d, fSalt) {
+				d.hex(key, v.Salt[:])
+			}
 		default:
 			d.p.skip()
 		}

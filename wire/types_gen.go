@@ -1042,13 +1042,15 @@ type LastMessage struct {
 	Seq            chat.Seq
 	TimeMS         int64 // When the message was sent, in Unix milliseconds.
 	Sender         chat.UserID
-	ID             string // The UUID as the sender wrote it.
-	Text           string // The first 200 characters of the current text. Omitted in an end-to-end encrypted conversation.
-	ContentType    string // The current media type of the text.
-	Attachments    uint64 // The number of attachments.
-	AttachmentType string // The media type of the first attachment.
-	ExpiresMS      int64  // When retention removes the message, in Unix milliseconds. Omitted if the message does not expire.
-	Blocked        bool   // True if the user has blocked the sender. The text and the attachments are then omitted.
+	ID             string        // The UUID as the sender wrote it.
+	Text           string        // The first 200 characters of the current text. Omitted in an end-to-end encrypted conversation.
+	ContentType    string        // The current media type of the text.
+	Attachments    uint64        // The number of attachments.
+	AttachmentType string        // The media type of the first attachment.
+	ExpiresMS      int64         // When retention removes the message, in Unix milliseconds. Omitted if the message does not expire.
+	Blocked        bool          // True if the user has blocked the sender. The text and the attachments are then omitted.
+	Device         chat.DeviceID // The sender's device. Sent only together with salt.
+	Salt           chat.Salt     // Sent if the message is the conversation's latest entry, and has no other content. With the row's msg_no, it is then a complete entry, which the client need not read. Requires feature level 9.
 }
 
 const (

@@ -104,7 +104,8 @@ func (m *mirror) apply(f *wire.Feed) {
 	}
 }
 
-// shown returns what an application shows of the list. A delivery position changes a row and its version, but causes no update.
+// shown returns what an application shows of the list. A delivery position changes a row and its version, but causes no update. Neither
+// does the upgrade that adds a salt and a device to last messages.
 func (m *mirror) shown() (rows map[chat.ConvID]wire.FeedRow, unread uint64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -112,6 +113,10 @@ func (m *mirror) shown() (rows map[chat.ConvID]wire.FeedRow, unread uint64) {
 	for conv, row := range m.rows {
 		if !row.Deleted && !row.Excluded {
 			row.Version, row.Delivered = 0, 0
+			if row.Last != nil {
+				row.Last = new(*row.Last)
+				row.Last.Salt, row.Last.Device = chat.Salt{}, ""
+			}
 			rows[conv] = row
 		}
 	}

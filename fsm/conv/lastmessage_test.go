@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/chatnode/chatnode/chat"
@@ -11,6 +12,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
+	"github.com/chatnode/chatnode/wire"
 )
 
 func checkCardDetails(t *testing.T, c *fsmtest.Conversation, user chat.UserID, got *reads.RowDetails) {
@@ -54,6 +56,41 @@ func checkLastMessages(t *testing.T, model *fsmtest.Model, r *replica, user chat
 		got, text := row.Details.Last, fmt.Sprintf("%.200s", want.Body.Text)
 		if got.Seq != want.Seq || got.Sender != want.Sender || got.Text != text || got.ContentType != want.Body.ContentType || row.Details.Data != data {
 			t.Fatalf("%s sees %+v in %s, want %+v and the data %q", user, row.Details, row.Conv, want, data)
+		}
+		whole, ok := (&wire.FeedRow{Conv: row.Conv, MsgNo: row.MsgNo, Last: &got}).Entry()
+		if got, want := wire.AppendEntry(nil, &whole), wire.AppendEntry(nil, &want); ok && !slices.Equal(got, want) {
+			t.Fatalf("the row of %s for %s has the entry %s, want %s", row.Conv, user, got, want)
+		}
+	}
+}
+
+func TestRowHasShortMessagesCompletely(t *testing.T) {
+	t.Parallel()
+	l := newFeeds(t)
+	l.Must(t, now, fsm.RaiseLevel{To: fsm.Level8})
+	l.Must(t, now, fsmtest.Group("g", "ann", id(1)))
+	reply := fsmtest.Send("g", "ann", id(6), "a reply")
+	reply.Target = 2
+	for i, step := range []struct {
+		cmd   fsm.Command
+		whole bool
+	}{
+		{fsmtest.Send("g", "ann", id(2), "below level 9"), false},
+		{fsm.RaiseLevel{To: fsm.Level9}, true},
+		{fsmtest.Send("g", "ann", id(3), strings.Repeat("é", 201)), false},
+		{fsmtest.Send("g", "ann", id(4), strings.Repeat("é", 200)), true},
+		{fsmtest.Change("g", "ann", id(5), chat.Writer, "bob"), false},
+		{reply, false},
+	} {
+		l.Must(t, now, step.cmd)
+		f := feedOf(t, l, reads.FeedQuery{User: "ann", Details: true})
+		sent, err := reads.FeedQuery{}.Decode(reads.AppendFeed(nil, &f))
+		last := f.Rows[0].Details.Last
+		if err != nil || sent.Rows[0].Details.Last != last {
+			t.Fatalf("step %d: another node decodes %+v as %+v, %v", i, last, sent, err)
+		}
+		if _, whole := (&wire.FeedRow{Last: &last}).Entry(); whole != step.whole {
+			t.Errorf("step %d: the row has %+v, want a complete entry: %t", i, last, step.whole)
 		}
 	}
 }

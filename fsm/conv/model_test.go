@@ -53,7 +53,7 @@ func (r *replica) print(t *testing.T) chat.Hash {
 // of identity providers, who come in with level 2, and some of them go on to level 3 or 4.
 // In the runs that reach level 5, the clock jumps by years.
 func TestMachineEqualsModel(t *testing.T) {
-	for seed := uint64(1); seed <= 22; seed++ {
+	for seed := uint64(1); seed <= 23; seed++ {
 		t.Run(fmt.Sprintf("seed=%d", seed), func(t *testing.T) {
 			if seed != 8 && seed != 16 { // together, these two pass through levels 1 to 6
 				require.Long(t)
@@ -68,7 +68,7 @@ func TestMachineEqualsModel(t *testing.T) {
 			levels := map[uint64]map[int]fsm.Level{
 				4: {0: 2}, 5: {150: 2}, 6: {0: 3}, 7: {150: 3}, 8: {0: 2, 300: 3}, 9: {100: 2, 400: 3}, 10: {0: 4}, 11: {0: 3, 200: 4},
 				12: {0: 5}, 13: {0: 5}, 14: {0: 5}, 15: {0: 4, 200: 5}, 16: {0: 4, 250: 5, 450: 6}, 17: {0: 3, 200: 5},
-				18: {0: 6}, 19: {0: 6}, 20: {0: 3, 200: 6}, 21: {0: 7, 200: 8}, 22: {0: 5, 200: 7},
+				18: {0: 6}, 19: {0: 6}, 20: {0: 3, 200: 6}, 21: {0: 7, 200: 8}, 22: {0: 5, 200: 7}, 23: {0: 5, 100: 9},
 			}[seed]
 			raise := -1
 			if levels != nil {

@@ -196,6 +196,9 @@ var lastMessage = declared("LastMessage", "summarizes the latest message that th
 	optional("attachment_type", text, "The media type of the first attachment."),
 	optional("expires", unixMS, "When retention removes the message, in Unix milliseconds. Omitted if the message does not expire."),
 	optional("blocked", boolean, "True if the user has blocked the sender. The text and the attachments are then omitted."),
+	optional("device", anyDeviceID, "The sender's device. Sent only together with salt."),
+	always("salt", hexadecimal("chat.Salt", 32), "Sent if the message is the conversation's latest entry, and has no other content. "+
+		"With the row's msg_no, it is then a complete entry, which the client need not read. Requires feature level 9.").when("v.Salt != (chat.Salt{})"),
 )
 
 var feedRow = declared("FeedRow", "is one conversation in a user's conversation list.",

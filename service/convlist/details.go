@@ -76,4 +76,5 @@ func withholdUnchecked(rows []wire.FeedRow, user chat.UserID, m *shard.Map, sile
 
 func removeContent(m *wire.LastMessage) {
 	m.Text, m.ContentType, m.Attachments, m.AttachmentType = "", "", 0, ""
+	m.Device, m.Salt = "", chat.Salt{}
 }

@@ -353,6 +353,10 @@ export interface LastMessage {
   expires?: number;
   /** True if the user has blocked the sender. The text and the attachments are then omitted. */
   blocked?: boolean;
+  /** The sender's device. Sent only together with salt. */
+  device?: string;
+  /** Sent if the message is the conversation's latest entry, and has no other content. With the row's msg_no, it is then a complete entry, which the client need not read. Requires feature level 9. */
+  salt?: string;
 }
 
 /** LinkPreview is the title and description of a linked web page, as plain text. An empty object means no preview. */

@@ -45,6 +45,19 @@ test("messages that arrived since are added to the cached ones without a gap", a
   assert.deepEqual([messages.length, unreadFrom.count], [152, 152]);
 });
 
+test("a closed conversation takes short messages from the list, and reads the others", async (t) => {
+  const { owner, user, conv, storage, seq } = await cached(t);
+  const chat = started(t, user, { storage });
+  await shows(t, inboxOf(chat), ({ status }) => status === "live");
+  const { mock } = t.mock.method(chat, "history");
+  for (const [message, reads] of [[{ text: "one" }, 0], [{ text: "two" }, 0], [{ text: "three", target: seq }, 1]]) {
+    await owner.send({ conv, ...message });
+    await storage.until("cache/page/", (rows) => rows.includes(`"${message.text}"`));
+    const { entries } = JSON.parse(JSON.stringify(await storage.get(`cache/page/${conv}`)));
+    assert.deepEqual([entries.at(-1), mock.callCount()], [(await owner.history(conv)).entries.at(-1), reads]);
+  }
+});
+
 test("a conversation that is read offline appears as read, and the server learns that after a restart", async (t) => {
   const { user, conv, storage, seq } = await cached(t);
   const chat = offline(t, user, { storage });

@@ -166,8 +166,15 @@ func (f *Feed) walk(c *flat.Codec) {
 			f.Rows[i].Details = &decoded[i]
 		}
 	}
+	anyWhole := false
 	for i := range f.Rows {
 		f.Rows[i].Details.walk(c, f.Rows[i].Card != nil)
+		anyWhole = anyWhole || f.Rows[i].Details.isWhole()
+	}
+	if c.More(anyWhole) { // feature level 9
+		for i := range f.Rows {
+			f.Rows[i].Details.walkWhole(c)
+		}
 	}
 }
 

@@ -35,7 +35,7 @@ type RowDetails struct {
 // Bytes returns the total size of the strings.
 func (d *RowDetails) Bytes() int {
 	m := &d.Last
-	size := len(m.Sender) + len(m.ID) + len(m.Text) + len(m.ContentType) + len(m.AttachmentType) + len(d.Data)
+	size := len(m.Sender) + len(m.ID) + len(m.Text) + len(m.ContentType) + len(m.AttachmentType) + len(m.Device) + len(d.Data)
 	for _, user := range d.Others {
 		size += len(user)
 	}
@@ -62,6 +62,18 @@ func (d *RowDetails) walk(c *flat.Codec, hasCard bool) {
 	flat.Str8(c, &m.ContentType)
 	flat.Uint(c, &m.Attachments)
 	flat.Str8(c, &m.AttachmentType)
+}
+
+// isWhole reports whether the last message is a complete entry; see [wire.FeedRow.Entry].
+func (d *RowDetails) isWhole() bool { return d.Last.Salt != chat.Salt{} }
+
+// walkWhole encodes or decodes the fields that make the last message a complete entry.
+func (d *RowDetails) walkWhole(c *flat.Codec) {
+	whole := d.isWhole()
+	if c.Flags(&whole); whole {
+		c.Fixed(d.Last.Salt[:])
+		flat.Str8(c, &d.Last.Device)
+	}
 }
 
 // DetailsCache is a view of the store that can return the result of [ReadDetails] from a cache.
@@ -98,8 +110,12 @@ func ReadDetails(r fsm.Reader, group uint32, user chat.UserID, conv chat.ConvID)
 			return nil, err
 		}
 	}
-	if d.Last, err = in.lastMessage(); err != nil || d.Last.Seq == 0 || d.Last.Seq == in.head.Seq || chat.IsPrivate(conv) {
+	var rest wholeEntry
+	if d.Last, rest, err = in.lastMessage(); err != nil || d.Last.Seq == 0 || chat.IsPrivate(conv) {
 		return d, err
+	}
+	if d.Last.Seq == in.head.Seq {
+		return d, in.complete(&d.Last, &rest, group)
 	}
 	note, err := rows.ReadNote(r, &in.prefix, d.Last.Seq)
 	if err != nil {
@@ -126,7 +142,7 @@ func (in *reading) others(user chat.UserID) (list []chat.UserID, err error) {
 }
 
 // lastMessage returns the latest visible message as it was sent, skipping deleted messages and thread-only replies.
-func (in *reading) lastMessage() (last wire.LastMessage, err error) {
+func (in *reading) lastMessage() (last wire.LastMessage, rest wholeEntry, err error) {
 	rounds := 0
 	for _, see := range slices.Backward(in.see.Intervals) {
 		hi := cmp.Or(see.To, in.head.Seq)
@@ -140,23 +156,23 @@ func (in *reading) lastMessage() (last wire.LastMessage, err error) {
 			err = rows.ScanEntries(in.r, &in.prefix, from, hi, true, func(e *rows.Stored) (bool, error) {
 				older = e.MsgNo
 				if e.Type == chat.Message && !e.Erased() && !e.ThreadOnly {
-					last = in.summary(e)
+					last, rest = in.summary(e), wholeEntryOf(e)
 				} else if e.Type == chat.Message {
 					older, skipped = older-1, true
 				}
 				return last.Seq == 0, nil
 			})
 			if err != nil || last.Seq != 0 || older == 0 {
-				return last, err
+				return last, rest, err
 			}
 			if hi = from - 1; rounds > 0 && hi >= see.From {
 				if hi, err = in.skipTo(rows.Interval{From: see.From, To: hi}, older, skipped); err != nil {
-					return last, err
+					return last, rest, err
 				}
 			}
 		}
 	}
-	return last, nil
+	return last, rest, nil
 }
 
 // skipTo returns the sequence number of the message with the number `no`, or the start of the range if the message precedes it. With
@@ -200,6 +216,38 @@ func (in *reading) summary(e *rows.Stored) wire.LastMessage {
 		m.Attachments, m.AttachmentType = uint64(len(files)), files[0].Type
 	}
 	return m
+}
+
+// wholeEntry is what a summary omits of a short message that has only text. It is zero for other messages.
+type wholeEntry struct {
+	device  chat.DeviceID
+	salt    chat.Salt
+	seedSeq chat.Seq // the entry from which the salt must be derived, or 0
+}
+
+func wholeEntryOf(e *rows.Stored) wholeEntry {
+	onlyText := len(e.Title) == 0 && e.Target == 0 && !e.Imported()
+	if !onlyText || utf8.RuneCount(e.Text) > lastTextRunes {
+		return wholeEntry{}
+	}
+	rest := wholeEntry{device: chat.DeviceID(e.Device), salt: e.Salt}
+	if e.Packed {
+		rest.seedSeq = e.SeedSeq()
+	}
+	return rest
+}
+
+// complete adds the rest of its entry to a last message. Processes below feature level 9 could not decode it.
+func (in *reading) complete(m *wire.LastMessage, rest *wholeEntry, group uint32) error {
+	level, err := fsm.ReadLevel(in.r, group)
+	if err != nil || level < fsm.Level9 {
+		return err
+	}
+	m.Device, m.Salt = rest.device, rest.salt
+	if rest.seedSeq != 0 {
+		m.Salt, err = new(rows.Unpacker).Salt(in.r, &in.prefix, m.Seq, rest.seedSeq)
+	}
+	return err
 }
 
 // lastText returns the first lastTextRunes characters of a text.

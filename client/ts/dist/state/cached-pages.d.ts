@@ -1,7 +1,7 @@
 import type { Client } from "../client.js";
 import type { FeedRow, Info, Receipt } from "../protocol.js";
 import type { Cache } from "./cache.js";
-import type { Noted, NotedPage } from "./entries.js";
+import { type Noted, type NotedPage } from "./entries.js";
 /** What a timeline shows after an offline start. */
 export interface OfflinePage extends NotedPage {
     info?: Info;
@@ -23,7 +23,7 @@ export declare const isMember: (row: FeedRow | undefined) => row is FeedRow;
 /**
  * The cached messages of the most recently opened conversations and threads, under the keys CONV and CONV/ROOT. The conversation list shows
  * when a page is outdated: every deletion, edit and change of settings is an entry that is not a message. Such a page is emptied and then
- * read again. One that only lacks new messages remains until it has been read again.
+ * read again. One that only lacks new messages takes the next one from the row if it can, and otherwise remains until it has been read again.
  */
 export declare class CachedPages {
     #private;

@@ -1,5 +1,6 @@
 import { idleTimer } from "../retry.js";
 import { storesPlaintext } from "./device.js";
+import { entryOf } from "./entries.js";
 import { pageEntries, readPage, retentionOf } from "./history.js";
 import { isCrowded } from "./membership.js";
 const prefix = "page/";
@@ -12,7 +13,7 @@ const convOf = (key) => key.split("/")[0];
 /**
  * The cached messages of the most recently opened conversations and threads, under the keys CONV and CONV/ROOT. The conversation list shows
  * when a page is outdated: every deletion, edit and change of settings is an entry that is not a message. Such a page is emptied and then
- * read again. One that only lacks new messages remains until it has been read again.
+ * read again. One that only lacks new messages takes the next one from the row if it can, and otherwise remains until it has been read again.
  */
 export class CachedPages {
     client;
@@ -132,8 +133,18 @@ export class CachedPages {
             }
             else if (page?.head && (isThread ? (row.answer ?? 0) : (row.last?.seq ?? row.head)) <= page.head)
                 return;
+            else if (page?.head === row.head - 1 && this.#extend(key, page, row))
+                return;
             this.#readSoon(key);
         });
+    }
+    /** Adds the row's message to the page that ends before it. Returns whether it could. */
+    #extend(key, page, row) {
+        const entry = key === row.conv && page.head > 0 && entryOf(row);
+        if (!entry)
+            return false;
+        const entries = [...page.entries.slice(-Math.max(page.entries.length - 1, pageEntries)), entry];
+        return this.save(key, { ...page, entries, head: entry.seq, more: page.more || entries.length <= page.entries.length }, page.used);
     }
     /** The pages are read one after another. After a failure, the next change or connection causes another attempt. */
     #readSoon(key) {

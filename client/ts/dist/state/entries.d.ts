@@ -1,4 +1,4 @@
-import type { Entry, Note, Page } from "../protocol.js";
+import type { Entry, FeedRow, Note, Page } from "../protocol.js";
 /** An entry with its note, if it has one. */
 export interface Noted extends Entry {
     note?: Note;
@@ -22,3 +22,5 @@ export declare function withNotes({ entries, notes }: NotedPage): Noted[];
 export declare function noted(message: Noted, by: Entry, self: string): Noted;
 /** Returns the first message of a thread after a reply was deleted. `left` are the remaining replies that are loaded. */
 export declare function withoutReply(root: Noted, left: Entry[]): Noted;
+/** Returns the conversation's latest entry if the row has all of it. */
+export declare function entryOf({ last, msg_no }: FeedRow): Noted | undefined;

@@ -1,7 +1,7 @@
 // Messages together with their notes, which summarize later edits, reactions, replies and the deletion.
 import { applyToNote, latestRepliers } from "../content.js";
 import { structureOf, threadOf } from "../message.js";
-import type { Entry, Note, Page } from "../protocol.js";
+import type { Entry, FeedRow, Note, Page } from "../protocol.js";
 
 /** An entry with its note, if it has one. */
 export interface Noted extends Entry {
@@ -41,4 +41,11 @@ export function withoutReply(root: Noted, left: Entry[]): Noted {
   const replies = Math.max(0, (root.note?.replies ?? 0) - 1);
   const repliers = left.length >= replies && { repliers: latestRepliers(left.map(({ sender }) => sender)) };
   return { ...root, note: { seq: root.seq, ...root.note, replies, ...repliers } };
+}
+
+/** Returns the conversation's latest entry if the row has all of it. */
+export function entryOf({ last, msg_no }: FeedRow): Noted | undefined {
+  if (!last?.salt) return undefined;
+  const { seq, time, sender, device, id, salt, content_type, text } = last;
+  return { seq, msg_no, time, sender, device, id, type: "message", salt, content_type, text };
 }

@@ -2,6 +2,7 @@
 // It also closes notifications, pushed ones too, once their messages have been read on any device.
 import { isImported, notifyOf, threadOf, wantedOf } from "../../sdk/index.js";
 import { doNotDisturb } from "../../sdk/availability.js";
+import { entryOf } from "../../sdk/state/entries.js";
 import { isCovered } from "../conversation/covered.js";
 import { t } from "../i18n/translate.js";
 import { inOneLine } from "../messages/markdown.js";
@@ -143,7 +144,9 @@ export class InPageNotifications {
     const addressed = [mention?.seq > row.read && mention.seq, (row.threads || !all) && row.answer, row.here].find((seq) => seq > after);
     if (!addressed && !all) return undefined;
     const view = !addressed && this.#model.room(row.conv).threaded ? "timeline" : "messages";
-    const { entries, notes = [] } = await client.history(row.conv, { view, before: (addressed ?? row.head) + 1, limit: addressed ? 1 : newestMax });
+    const [newest, known] = [addressed ?? row.head, entryOf(row)];
+    const read = () => client.history(row.conv, { view, before: newest + 1, limit: addressed ? 1 : newestMax });
+    const { entries, notes = [] } = known && known.seq === newest ? { entries: [known] } : await read();
     const notesToSelf = row.conv === this.#model.directID(me); // only scheduled messages are unread there
     const message = entries
       .filter((entry) => !isImported(entry))
