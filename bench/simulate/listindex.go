@@ -39,8 +39,12 @@ func (p *plan) addListIndex(ownFaults bool) {
 }
 
 // deposed reports whether a node still acts as the leader of a Raft group in which a later leader has applied an entry. Such a node may
-// serve an outdated conversation list.
+// serve an outdated conversation list. A node that cannot be inspected may be either of the two.
 func (r *run) deposed() (found bool) {
+	for _, p := range r.nodes {
+		process := p.Process()
+		found = found || process != nil && process.InTransition()
+	}
 	leading := map[shard.GroupID]uint64{} // the lowest term
 	r.eachReplica(func(_ *place, at replica, _ store.GroupLog, state *store.GroupState) error {
 		_, term := state.Applied()

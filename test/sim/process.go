@@ -171,6 +171,13 @@ func (p *Process) Inspect(fn func(*node.Node)) {
 	}
 }
 
+// InTransition reports whether the process is starting or stopping. Its replicas may be active, but [Process.Inspect] does not show them.
+func (p *Process) InTransition() bool {
+	p.inspecting.Lock()
+	defer p.inspecting.Unlock()
+	return !p.hasExited() && (p.stopping || !p.hasStarted())
+}
+
 func (p *Process) hasStarted() bool { return isClosed(p.started) }
 func (p *Process) hasExited() bool  { return isClosed(p.exited) }
 

@@ -22,7 +22,7 @@
 //	K10 feed_lost, feed_ahead, feed_leak: with any sync token, a feed shows each of the user's conversations at least
 //	    up to the last entry that was confirmed before the call. A weakly consistent response only has to reach as
 //	    far as the response that issued the token. A later read finds everything that the feed showed. A feed shows
-//	    nothing from after the user's removal. With the list index, only an acknowledgment confirms an entry.
+//	    nothing from after the user's removal. A stale read confirms no entry, and with the list index, only an acknowledgment does.
 //	    A row with a later head never has a lower version.
 //	K11 mark_lost, unread: a user's read position never moves backward on any device, and the unread count is the
 //	    number of messages after it.

@@ -40,6 +40,8 @@ func views(ops []Op) []*feed {
 // feedRows checks the rows of feed responses (rule K10) and their unread counts (rule K11).
 func (c *conv) feedRows() {
 	steps, acked := c.certain(math.MaxInt64), c.acknowledged()
+	// A follower can apply an entry before its leader does, and the leader serves the feed.
+	atLeader := rising(slices.DeleteFunc(c.facts(), func(f fact) bool { return f.what == string(Stale) }), math.MaxInt64)
 	var shown []fact
 	for _, f := range c.feeds {
 		for _, row := range f.op.Rows {
@@ -56,7 +58,7 @@ func (c *conv) feedRows() {
 		if _, in := c.member(steps, f.op); !in || f.op.Weak || f.op.Partial {
 			continue
 		}
-		due := known(steps, f.op.Call)
+		due := known(atLeader, f.op.Call)
 		if f.op.Indexed {
 			due = known(acked, f.op.Call)
 		}

@@ -213,10 +213,11 @@ func TestPlantedInFeeds(t *testing.T) {
 	}
 }
 
-func TestIndexedFeedNeedsOnlyAcknowledgedEntries(t *testing.T) {
+func TestEntriesThatAFeedMustShow(t *testing.T) {
 	for _, tt := range []struct {
+		shownBy                     Kind
 		indexed, acknowledged, lost bool
-	}{{false, false, true}, {true, false, false}, {true, true, true}} {
+	}{{Read, false, false, true}, {Stale, false, false, false}, {Stale, false, true, true}, {Read, true, false, false}, {Read, true, true, true}} {
 		w := generate(plan{seed: 3, clients: 4, ops: 100, convs: 1})
 		log := w.finals[0].Replicas["n1"]
 		last, before := log[len(log)-1], log[len(log)-2]
@@ -225,8 +226,9 @@ func TestIndexedFeedNeedsOnlyAcknowledgedEntries(t *testing.T) {
 				op.Return = 1 << 42
 			}
 		}
+		w.h.Streams = nil
 		w.h.Ops = append(w.h.Ops,
-			Op{ID: 1 << 40, Kind: Stale, Conv: "c0", User: "owner", Outcome: OK, Head: last.Seq, Call: 1 << 39, Return: 1<<39 + 1},
+			Op{ID: 1 << 40, Kind: tt.shownBy, Conv: "c0", User: "owner", Outcome: OK, Head: last.Seq, Call: 1 << 39, Return: 1<<39 + 1},
 			Op{ID: 1<<40 + 1, Kind: Feed, User: "owner", Outcome: OK, Indexed: tt.indexed, Call: 1 << 40, Return: 1 << 41,
 				Rows: []Row{{Conv: "c0", Head: before.Seq, MsgNo: before.MsgNo}}})
 		if rep := Sweep(w.h, w.finals, nil); rep.Has(FeedLost) != tt.lost {
