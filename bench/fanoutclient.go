@@ -27,13 +27,9 @@ const (
 	subscribeTimeout = time.Minute
 )
 
-// subscribe connects to a node or front-end as the load user, and subscribes to a conversation. The caller must close the reader.
-func (r *Run) subscribe(ctx context.Context, address string, conv chat.ConvID) (*stampReader, error) {
+// DialSocket opens a WebSocket connection with small buffers to a node or front-end, for a client that is lighter than the SDK.
+func (r *Run) DialSocket(ctx context.Context, address string) (*websocket.Conn, error) {
 	base, err := client.BaseURL(address)
-	if err != nil {
-		return nil, err
-	}
-	token, err := r.Target.Tokens(loadUser)(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -49,6 +45,19 @@ func (r *Run) subscribe(ctx context.Context, address string, conv chat.ConvID) (
 	if err != nil {
 		return nil, fmt.Errorf("connect to %s: %w", url, err)
 	}
+	return ws, nil
+}
+
+// subscribe connects to a node or front-end as the load user, and subscribes to a conversation. The caller must close the reader.
+func (r *Run) subscribe(ctx context.Context, address string, conv chat.ConvID) (*stampReader, error) {
+	token, err := r.Target.Tokens(loadUser)(ctx)
+	if err != nil {
+		return nil, err
+	}
+	ws, err := r.DialSocket(ctx, address)
+	if err != nil {
+		return nil, err
+	}
 	s := &stampReader{ws}
 	ctx, cancel := context.WithTimeout(ctx, subscribeTimeout)
 	defer cancel()
@@ -59,7 +68,7 @@ func (r *Run) subscribe(ctx context.Context, address string, conv chat.ConvID) (
 	}
 	if err != nil {
 		s.close()
-		return nil, fmt.Errorf("subscribe at %s: %w", url, errors.Join(ctx.Err(), err))
+		return nil, fmt.Errorf("subscribe at %s: %w", address, errors.Join(ctx.Err(), err))
 	}
 	return s, nil
 }

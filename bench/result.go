@@ -10,6 +10,8 @@ import (
 	"runtime/debug"
 	"strings"
 	"time"
+
+	"github.com/chatnode/chatnode/internal/testkit/launch"
 )
 
 // Result is one measured point, one line of a result file.
@@ -43,6 +45,26 @@ type Result struct {
 // count sets the answers of the window, and their rate.
 func (r *Result) count(n int64, window time.Duration) {
 	r.Count, r.Seconds, r.Rate = n, window.Seconds(), float64(n)/window.Seconds()
+}
+
+// SetUsage fills in the resources of a result that has its count and duration. `local` says that the servers ran on this machine.
+func (r *Result) SetUsage(u launch.Usage, local bool) {
+	r.Resources = Resources{
+		NodeCPUSeconds: u.CPU.Seconds(), LoadCPUSeconds: u.OwnCPU.Seconds(),
+		DiskBytes: u.DiskBytes, NodeRSSBytes: u.RSS,
+	}
+	if r.Seconds > 0 {
+		r.Resources.StolenShare = u.Stolen.Seconds() / r.Seconds / float64(runtime.NumCPU())
+	}
+	if others := u.AllCPU - u.CPU - u.OwnCPU; others > 0 && r.Seconds > 0 && local {
+		r.Resources.OthersShare = min(1, others.Seconds()/r.Seconds/float64(runtime.NumCPU()))
+	}
+	if r.Count > 0 {
+		n := float64(r.Count)
+		r.Resources.NodeCPUPerOpUS = u.CPU.Seconds() * 1e6 / n
+		r.Resources.LoadCPUPerOpUS = u.OwnCPU.Seconds() * 1e6 / n
+		r.Resources.DiskBytesPerOp = float64(u.DiskBytes) / n
+	}
 }
 
 // Machine says where it was measured.

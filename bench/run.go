@@ -147,22 +147,7 @@ func (r *Run) use(res *Result, u launch.Usage) error {
 	if err := r.Target.Alive(); err != nil {
 		return fmt.Errorf("during the measurement: %w", err)
 	}
-	res.Resources = Resources{
-		NodeCPUSeconds: u.CPU.Seconds(), LoadCPUSeconds: u.OwnCPU.Seconds(),
-		DiskBytes: u.DiskBytes, NodeRSSBytes: u.RSS,
-	}
-	if res.Seconds > 0 {
-		res.Resources.StolenShare = u.Stolen.Seconds() / res.Seconds / float64(runtime.NumCPU())
-	}
-	if others := u.AllCPU - u.CPU - u.OwnCPU; others > 0 && res.Seconds > 0 && r.Target.Spawned() {
-		res.Resources.OthersShare = min(1, others.Seconds()/res.Seconds/float64(runtime.NumCPU()))
-	}
-	if res.Count > 0 {
-		n := float64(res.Count)
-		res.Resources.NodeCPUPerOpUS = u.CPU.Seconds() * 1e6 / n
-		res.Resources.LoadCPUPerOpUS = u.OwnCPU.Seconds() * 1e6 / n
-		res.Resources.DiskBytesPerOp = float64(u.DiskBytes) / n
-	}
+	res.SetUsage(u, r.Target.Spawned())
 	return nil
 }
 

@@ -36,6 +36,11 @@ var glossary = []struct{ workload, name, title, meaning string }{
 	{"mixed", "connect", "", "The time until a reconnected client has loaded its conversation list and its open conversation."},
 	{"mixed", "lag", "", "How late the load generator started an action."},
 
+	{"everyday", "delivery", "Delivery", "The time from sending a message until another member has it."},
+	{"everyday", "fits", "", "1 if the p99 of delivery was below the limit, and there were no errors."},
+	{"everyday", "reads_per_message", "", "How often the members had to read a message that their conversation list had announced."},
+	{"everyday", "*_per_message", "", "How many of these the clients sent or received for each message. It shows that the work was done."},
+
 	{"live", "first", "", "The delivery time of the first messages after the channel was idle."},
 	{"live", "others_calm", "", "The delivery time in other conversations, before the viewers connect."},
 	{"live", "others", "", "The delivery time in other conversations, while messages are sent to the channel."},

@@ -16,7 +16,7 @@ import (
 func figures(now, baseline *run) ([]*figure, error) {
 	var all []*figure
 	for _, build := range []func(now, baseline *run) ([]*figure, error){
-		systemBars, throughput, tradeoff, mainPercentiles, pauses, timelines, otherPercentiles,
+		everydayCurves, systemBars, throughput, tradeoff, mainPercentiles, pauses, timelines, otherPercentiles,
 	} {
 		figs, err := build(now, baseline)
 		if err != nil {
@@ -48,15 +48,21 @@ func lineSettings(r *bench.Result, besidePipelined bool) map[string]string {
 	return all
 }
 
-// closedLoopCurves returns one curve per system and load. The function place returns a result's point, with a Y of 0 if it has none.
-// Points with the same X become their median.
-func closedLoopCurves(r *run, suffix string, place func(*bench.Result) plotter.XY) (curves []curve) {
+// closedLoopCurves calls [medianCurves] for the closed loops of a run.
+func closedLoopCurves(r *run, suffix string, place func(*bench.Result) plotter.XY) []curve {
 	closed := slices.DeleteFunc(slices.Clone(r.results), func(res *bench.Result) bool { return !closedLoop(res) })
-	lines := make(map[string]map[float64][]float64) // by name, then by X
 	anyPipelined := slices.ContainsFunc(closed, pipelined)
-	settingsOf := func(res *bench.Result) map[string]string { return lineSettings(res, anyPipelined) }
-	for i, variant := range variants(closed, func(res *bench.Result) string { return res.System }, settingsOf) {
-		name, xy := closed[i].System+variant+suffix, place(closed[i])
+	return medianCurves(closed, r.baseline, suffix, func(res *bench.Result) map[string]string { return lineSettings(res, anyPipelined) }, place)
+}
+
+// medianCurves returns one curve per system and settings. The function place returns a result's point, with a Y of 0 if it has none.
+// Points with the same X become their median.
+func medianCurves(
+	results []*bench.Result, baseline bool, suffix string, settingsOf func(*bench.Result) map[string]string, place func(*bench.Result) plotter.XY,
+) (curves []curve) {
+	lines := make(map[string]map[float64][]float64) // by name, then by X
+	for i, variant := range variants(results, func(res *bench.Result) string { return res.System }, settingsOf) {
+		name, xy := results[i].System+variant+suffix, place(results[i])
 		if xy.Y <= 0 {
 			continue
 		}
@@ -66,7 +72,7 @@ func closedLoopCurves(r *run, suffix string, place func(*bench.Result) plotter.X
 		lines[name][xy.X] = append(lines[name][xy.X], xy.Y)
 	}
 	for name, ys := range lines {
-		c := curve{name: name, baseline: r.baseline}
+		c := curve{name: name, baseline: baseline}
 		for _, x := range slices.Sorted(maps.Keys(ys)) {
 			c.points = append(c.points, plotter.XY{X: x, Y: bench.Median(ys[x])})
 		}
@@ -75,8 +81,8 @@ func closedLoopCurves(r *run, suffix string, place func(*bench.Result) plotter.X
 	return curves
 }
 
-// drawClosedLoop finishes a figure with the curves, sorted by name. It returns no figure if there are none.
-func drawClosedLoop(f *figure, curves []curve, yLabel func(float64) string) ([]*figure, error) {
+// drawCurves finishes a figure with the curves, sorted by name. It returns no figure if there are none.
+func drawCurves(f *figure, curves []curve, yLabel func(float64) string) ([]*figure, error) {
 	if len(curves) == 0 {
 		return nil, nil
 	}
@@ -96,7 +102,7 @@ func throughput(now, baseline *run) ([]*figure, error) {
 	}
 	f := newFigure("throughput", "Throughput", "Requests in flight", "Requests per second")
 	f.note = "Each response starts the next request. Higher is better."
-	return drawClosedLoop(f, slices.Concat(closedLoopCurves(now, "", place), closedLoopCurves(baseline, "", place)), short)
+	return drawCurves(f, slices.Concat(closedLoopCurves(now, "", place), closedLoopCurves(baseline, "", place)), short)
 }
 
 func tradeoff(now, baseline *run) ([]*figure, error) {
@@ -108,7 +114,7 @@ func tradeoff(now, baseline *run) ([]*figure, error) {
 	}
 	f := newFigure("tradeoff", "Latency by throughput", "Requests per second", "Acknowledgement")
 	f.note = "The same measurements show how much longer a message waits under more load. Lower is better."
-	return drawClosedLoop(f, curves, duration)
+	return drawCurves(f, curves, duration)
 }
 
 func mainPercentiles(now, baseline *run) ([]*figure, error) {

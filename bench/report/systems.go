@@ -11,6 +11,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/chatnode/chatnode/bench"
+	"github.com/chatnode/chatnode/bench/everyday"
 )
 
 // bySystem gives the rates of each work that more than one system was given: work →
@@ -37,7 +38,7 @@ func bySystem(results []*bench.Result) map[string]map[string][]float64 {
 		if text := settings(r)["compared"]; len(comparisons[work]) > 1 && text != "" {
 			work += ", " + text
 		}
-		if r.Rate <= 0 {
+		if r.Rate <= 0 || r.Workload == everyday.Name { // the rates of that workload are given
 			continue
 		}
 		if rates[work] == nil {

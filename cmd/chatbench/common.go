@@ -150,7 +150,12 @@ func (a *app) env(name string) string {
 }
 
 // with runs workloads, and writes their results where the flags say.
-func (c *common) with(ctx context.Context, a *app, all ...bench.Workload) (err error) {
+func (c *common) with(ctx context.Context, a *app, all ...bench.Workload) error {
+	return c.withSink(a, func(sink bench.Sink) error { return c.run(ctx, a, sink, c.progress(a), all...) })
+}
+
+// withSink opens the outputs that the flags name for the duration of a call.
+func (c *common) withSink(a *app, use func(bench.Sink) error) (err error) {
 	out := a.stdout
 	if c.out != "" {
 		f, err := appendTo(c.out)
@@ -178,14 +183,19 @@ func (c *common) with(ctx context.Context, a *app, all ...bench.Workload) (err e
 			return first.Add(r)
 		})
 	}
-	return c.run(ctx, a, sink, c.progress(a), all...)
+	return use(sink)
+}
+
+// chooseSeed returns --seed, after choosing a random one if the flag is not set.
+func (c *common) chooseSeed() uint64 {
+	if c.seed == 0 {
+		c.seed = rand.Uint64() >> 11 // so that any JSON reader keeps all its digits
+	}
+	return c.seed
 }
 
 // run runs workloads, one after the other, on the cluster that the flags name.
 func (c *common) run(ctx context.Context, a *app, sink bench.Sink, progress bench.Progress, all ...bench.Workload) (err error) {
-	if c.seed == 0 {
-		c.seed = rand.Uint64() >> 11 // so that any JSON reader keeps all its digits
-	}
 	if progress != nil && c.spawn.Nodes > 0 {
 		progress("Starting a temporary cluster.")
 	} else if progress != nil && len(c.addresses) > 0 {
@@ -206,7 +216,7 @@ func (c *common) run(ctx context.Context, a *app, sink bench.Sink, progress benc
 		return err
 	}
 	defer func() { err = errors.Join(err, stop()) }()
-	run := &bench.Run{Target: t, Sink: a.withCommand(sink), Progress: progress, Notify: a.notify, Seed: c.seed}
+	run := &bench.Run{Target: t, Sink: a.withCommand(sink), Progress: progress, Notify: a.notify, Seed: c.chooseSeed()}
 	for _, w := range all {
 		if err := w.Run(ctx, run); err != nil {
 			return err

@@ -95,7 +95,8 @@ chatbench report turns those lines into a page. --text prints readable output in
 		a.throughputCommand(), a.turnsCommand(), a.latencyCommand(), a.fanoutCommand(), a.connectionsCommand(), a.failoverCommand(),
 		a.syncCommand(), a.searchCommand(), a.historyCommand(), a.maintenanceCommand(),
 		a.stormCommand(), a.clientsCommand(), a.presenceCommand(), a.growCommand(),
-		a.changesCommand(), a.importCommand(), a.mixedCommand(), a.audienceCommand(), a.regionsCommand(), a.datasetCommand(), a.scaleCommand(),
+		a.changesCommand(), a.importCommand(), a.mixedCommand(), a.everydayCommand(), a.audienceCommand(), a.regionsCommand(),
+		a.datasetCommand(), a.scaleCommand(),
 		a.filesCommand(), a.measureCommand(), a.reportCommand(), chaosCommand(a.stdout, a.stderr), a.planCommand(), a.calibrateCommand(), a.compareCommand(),
 	)
 	for _, cmd := range root.Commands() {

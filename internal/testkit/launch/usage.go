@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -84,8 +85,25 @@ func process(pid int) (cpu time.Duration, rss int64) {
 	return parseStat(b)
 }
 
-// parseStat reads fields 14, 15 (ticks) and 24 (pages) of /proc/PID/stat,
-// counted behind the name, which may hold spaces and parentheses.
+// WithDescendants returns the processes, and all that they have started.
+func WithDescendants(pids []int) []int {
+	all := slices.Clone(pids)
+	for i := 0; i < len(all); i++ {
+		lists, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/children", all[i])) // the pattern is well-formed
+		for _, list := range lists {
+			b, _ := os.ReadFile(list) // the thread may have ended
+			for field := range strings.FieldsSeq(string(b)) {
+				if pid, err := strconv.Atoi(field); err == nil {
+					all = append(all, pid)
+				}
+			}
+		}
+	}
+	return all
+}
+
+// parseStat reads the CPU time of a process and of its ended children (fields 14 to 17), and its resident pages (field 24), from
+// /proc/PID/stat. It counts the fields from the end of the name, which may contain spaces and parentheses.
 func parseStat(b []byte) (cpu time.Duration, rss int64) {
 	i := bytes.LastIndexByte(b, ')')
 	if i < 0 {
@@ -95,7 +113,7 @@ func parseStat(b []byte) (cpu time.Duration, rss int64) {
 	if len(f) < 22 {
 		return 0, 0
 	}
-	for _, k := range []int{11, 12} {
+	for _, k := range []int{11, 12, 13, 14} {
 		n, err := strconv.ParseInt(string(f[k]), 10, 64)
 		if err != nil {
 			return 0, 0
