@@ -5,10 +5,7 @@
 //
 //	L1  A cached list equals what [reads.ReadList] returns for the caller's view, whether or not the node is the Raft leader. The store
 //	    reports which conversations, read states and mentions have been written since the list was cached, and those are read again.
-//	L2  The lists and the store's record of writes use at most 64 MiB, or 5/16 of the block cache's size if that is more. The last
-//	    messages of the rows ([reads.RowDetails]) use up to a quarter of that in addition.
-//	L3  The text of a deleted message is never returned, because the deletion raises the row's version. It leaves the cache within ten
-//	    minutes even if the row is not read again.
+//	L2  The lists and the store's record of writes use at most 64 MiB, or 5/16 of the block cache's size if that is more.
 //
 // The whole list is read if the store cannot report the writes: after a restart, a snapshot installation or a step of a slot move, and
 // when the record of writes has expired. A write only adds to that record, and only in a Raft group whose lists this node serves.
@@ -17,7 +14,6 @@ package feedcache
 import (
 	"math"
 	"sync"
-	"sync/atomic"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
@@ -35,7 +31,6 @@ const (
 // Cache holds the cached conversation lists of one node.
 type Cache struct {
 	lists      *lru.Cache[owner, kept]
-	details    atomic.Pointer[lru.Cache[rowKey, keptDetails]]
 	bytesLeast int64
 	backfilled sync.Map // by Raft group, a store.Revision at which the backfill of list rows was complete
 }
@@ -89,14 +84,12 @@ type view struct {
 
 var _ reads.ListCache = view{}
 
-func (v view) budget() int64 { return min(max(v.cache.bytesLeast, v.CacheBytes()/16*5), math.MaxInt) }
-
-func (v view) List(group uint32, user chat.UserID, after uint64) (*reads.List, error) {
-	bytes := v.budget()
+func (v view) List(group uint32, user chat.UserID) (*reads.List, error) {
+	bytes := min(max(v.cache.bytesLeast, v.CacheBytes()/16*5), math.MaxInt)
 	v.TrackChanges(bytes / 5)
 	key := owner{group, user}
 	old, cached := v.cache.lists.Get(key)
-	l, next, err := v.update(key, old, after)
+	l, next, err := v.update(key, old)
 	if err != nil {
 		return nil, err
 	}
@@ -110,17 +103,12 @@ func (v view) List(group uint32, user chat.UserID, after uint64) (*reads.List, e
 }
 
 // update returns the list for this view, and the form in which to cache it.
-func (v view) update(key owner, k kept, after uint64) (l *reads.List, _ kept, err error) {
+func (v view) update(key owner, k kept) (l *reads.List, _ kept, err error) {
 	if k.long != nil && k.at == v.Revision() {
 		return k.long, k, nil
 	}
 	var old *reads.List
 	changes, known := v.ChangesSince(k.at)
-	if known && k.packed != nil {
-		if totals, ok := k.packed.Unchanged(key.user, after, changes); ok {
-			return totals, k, nil
-		}
-	}
 	if known {
 		old = k.list(key)
 	}

@@ -41,14 +41,6 @@ type FeedQuery struct {
 	Resend bool             // with Filter: also return the matching rows that have not changed
 }
 
-// unchangedUpTo returns the version up to which the query needs no row.
-func (q *FeedQuery) unchangedUpTo() uint64 {
-	if q.Resend {
-		return 0
-	}
-	return q.After
-}
-
 func (q *FeedQuery) walk(c *flat.Codec) {
 	flat.Str8(c, &q.User)
 	flat.Uint(c, &q.After)
@@ -195,7 +187,7 @@ type FeedRow struct {
 	Mentions     int        // unread mentions, among the user's latest [MentionsCounted]
 	Card         *rows.Card // nil if the caller already has it; shared, so it must not be modified
 
-	Details *RowDetails // nil unless the query asked for it; shared like Card
+	Details *RowDetails // nil unless the query asked for it
 
 	Attention
 
@@ -280,7 +272,7 @@ type covering interface {
 // ReadFeed returns the rows of a user's conversation list that have changed in this Raft group. It fails with the error code
 // `busy` until the upgrade to feature level 2 and its backfill are complete.
 func ReadFeed(v FeedView, group uint32, q FeedQuery) (Feed, error) {
-	l, err := listAfter(v, group, q.User, q.unchangedUpTo())
+	l, err := ListOf(v, group, q.User)
 	if err != nil {
 		return Feed{}, err
 	}

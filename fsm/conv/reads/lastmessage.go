@@ -76,22 +76,12 @@ func (d *RowDetails) walkWhole(c *flat.Codec) {
 	}
 }
 
-// DetailsCache is a view of the store that can return the result of [ReadDetails] from a cache.
-type DetailsCache interface {
-	// Details returns the details for the given [FeedRow.Version]. They are shared, so they must not be modified.
-	Details(group uint32, user chat.UserID, conv chat.ConvID, version uint64) (*RowDetails, error)
-}
-
 // addDetails sets [FeedRow.Details] in each row.
 func addDetails(r fsm.Reader, group uint32, user chat.UserID, list []FeedRow) (err error) {
-	cache, cached := r.(DetailsCache)
 	for i := 0; i < len(list) && err == nil; i++ {
-		switch row := &list[i]; {
-		case row.Role == chat.NoRole, row.Excluded:
+		if row := &list[i]; row.Role == chat.NoRole || row.Excluded {
 			row.Details = new(RowDetails)
-		case cached:
-			row.Details, err = cache.Details(group, user, row.Conv, row.Version)
-		default:
+		} else {
 			row.Details, err = ReadDetails(r, group, user, row.Conv)
 		}
 	}

@@ -47,18 +47,13 @@ func (c *Listed) Title() string { return c.card.Title }
 
 // ListCache is a view of the store that can return a user's conversation list from a cache, without reading all its rows.
 type ListCache interface {
-	// List may return only the totals if the log index `after` is not 0 and no item is newer.
-	List(group uint32, user chat.UserID, after uint64) (*List, error)
+	List(group uint32, user chat.UserID) (*List, error)
 }
 
 // ListOf returns a user's conversation list from the cache if r is a [ListCache], and otherwise calls [ReadList].
 func ListOf(r fsm.Reader, group uint32, user chat.UserID) (*List, error) {
-	return listAfter(r, group, user, 0)
-}
-
-func listAfter(r fsm.Reader, group uint32, user chat.UserID, after uint64) (*List, error) {
 	if c, ok := r.(ListCache); ok {
-		return c.List(group, user, after)
+		return c.List(group, user)
 	}
 	return ReadList(r, group, user)
 }
@@ -259,7 +254,7 @@ func (l *List) beginPage(q *FeedQuery) (Feed, []*Listed) {
 	if q.OpenOnly {
 		f.Unread -= l.sealed
 	}
-	if q.unchangedUpTo() >= l.version {
+	if !q.Resend && q.After >= l.version {
 		return f, nil
 	}
 	if q.Before != (FeedPlace{}) {

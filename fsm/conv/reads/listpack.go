@@ -10,8 +10,7 @@ import (
 	"github.com/chatnode/chatnode/internal/flat"
 )
 
-// PackedList is a [List] in about a third of its memory, without pointers. The totals and the conversations' key prefixes come first, so
-// that an unchanged list need not be unpacked. The format is never stored or sent.
+// PackedList is a [List] in about a third of its memory, without pointers. The format is never stored or sent.
 type PackedList []byte
 
 // Pack encodes the list.
@@ -20,9 +19,6 @@ func (l *List) Pack() PackedList {
 	c := flat.Writer(room[:0])
 	l.walkTotals(c)
 	flat.List(c, &l.items, math.MaxInt)
-	for _, item := range l.items {
-		c.Fixed(item.At[:])
-	}
 	for _, item := range l.items {
 		item.walk(c)
 	}
@@ -44,10 +40,7 @@ func (p PackedList) Unpack(group uint32, user chat.UserID) (l *List, ok bool) {
 		items := make([]Listed, flat.List(c, &l.items, math.MaxInt))
 		for i := range items {
 			l.items[i] = &items[i]
-			c.Fixed(items[i].At[:])
-		}
-		for _, item := range l.items {
-			item.walk(c)
+			items[i].walk(c)
 		}
 		if !c.More(false) {
 			return
@@ -64,28 +57,6 @@ func (p PackedList) Unpack(group uint32, user chat.UserID) (l *List, ok bool) {
 	return l, ok
 }
 
-// Unchanged returns a list with only the totals, provided that no item is newer than the log index `after`, and none has changed since the
-// list was packed.
-func (p PackedList) Unchanged(user chat.UserID, after uint64, changes Changes) (l *List, ok bool) {
-	c, n := flat.Reader(p), 0
-	l = new(List)
-	l.walkTotals(c)
-	if after == 0 || l.version > after {
-		return nil, false
-	}
-	flat.Count(c, &n, len(p))
-	for range n {
-		var at Place
-		c.Fixed(at[:])
-		if changes.Conversation(at) {
-			return nil, false
-		}
-	}
-	at := placeOfUser(user)
-	_, ok = changes.ReadStates(at, 0)
-	return l, ok && !changes.Mentions(at)
-}
-
 func (l *List) walkTotals(c *flat.Codec) {
 	flat.Uint(c, &l.version)
 	flat.Uint(c, &l.unread)
@@ -95,6 +66,7 @@ func (l *List) walkTotals(c *flat.Codec) {
 }
 
 func (c *Listed) walk(f *flat.Codec) {
+	f.Fixed(c.At[:])
 	c.FeedRow.walk(f)
 	c.card.Walk(f)
 	flat.Str(f, &c.card.Picture, chat.PictureVersionBytes)
