@@ -3,7 +3,7 @@
 # partitions, curl, nginx, Alertmanager, an S3 server (rclone), an SMTP server (Mailpit), Python, and Node.js
 # with the ws package. Prints details only on failure.
 #
-#   scripts/install-test-deps.sh [extended]    `extended` adds what only `make check-extended` needs: QEMU and debootstrap
+#   scripts/install-test-deps.sh [extended]    `extended` adds what only `make check-extended` needs: QEMU, debootstrap and ejabberd
 set -uo pipefail
 cd "$(dirname "$0")/.."
 
@@ -92,24 +92,34 @@ if ! serves_s3; then
 	fi
 fi
 
-# The test starts its own Alertmanager on loopback. Debian's service would listen on all addresses, so it must not start.
-install_alertmanager() {
-	local policy=/usr/sbin/policy-rc.d added=0 result
+# The tests start their own servers on loopback. Debian's services would listen on all addresses, so they must not start.
+install_servers() { # PACKAGE...
+	local policy=/usr/sbin/policy-rc.d added=0 result package
 	[[ $(id -u) == 0 ]] && command -v apt-get >/dev/null 2>&1 || return 1
 	if [[ ! -e $policy ]]; then
 		added=1
 		printf '#!/bin/sh\nexit 101\n' >"$policy" && chmod +x "$policy"
 	fi
-	try apt-get -o Acquire::Retries=3 update -q && try apt-get -o Acquire::Retries=3 install -q -y --no-install-recommends prometheus-alertmanager
+	try apt-get -o Acquire::Retries=3 update -q && try apt-get -o Acquire::Retries=3 install -q -y --no-install-recommends "$@"
 	result=$?
-	rm -f /etc/systemd/system/multi-user.target.wants/prometheus-alertmanager.service
+	for package; do
+		rm -f "/etc/systemd/system/multi-user.target.wants/$package.service"
+		[[ $package == ejabberd ]] && rm -f /etc/systemd/system/*.wants/epmd.{service,socket} # Erlang's port mapper
+	done
 	((added)) && rm -f "$policy"
 	return "$result"
 }
-if ! command -v prometheus-alertmanager >/dev/null 2>&1; then
-	echo "install: prometheus-alertmanager"
-	if ! install_alertmanager; then
-		echo "install: cannot install prometheus-alertmanager, which needs root and apt"
+servers=()
+command -v prometheus-alertmanager >/dev/null 2>&1 || servers+=(prometheus-alertmanager)
+if [[ ${1:-} == extended ]]; then
+	compgen -G '/usr/lib/erlang/lib/p1_pgsql-*' >/dev/null || servers+=(erlang-p1-pgsql)
+	[[ -d /usr/share/ejabberd ]] || servers+=(ejabberd)
+	[[ -d /usr/lib/postgresql ]] || servers+=(postgresql)
+fi
+if ((${#servers[@]})); then
+	echo "install: ${servers[*]}"
+	if ! install_servers "${servers[@]}"; then
+		echo "install: cannot install ${servers[*]}, which needs root and apt"
 		failed=1
 	fi
 fi

@@ -70,7 +70,7 @@ func (c *chatnodeClient) read(ws *websocket.Conn) {
 			_, err = frame.ReadFrom(r)
 		}
 		if err != nil {
-			c.ended(err)
+			c.ended()
 			return
 		}
 		for reply := range piecesAfter(frame.Bytes(), `{"type":"`) {

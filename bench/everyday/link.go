@@ -2,7 +2,6 @@ package everyday
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"sync"
@@ -13,16 +12,16 @@ import (
 type link struct {
 	user     *user
 	socket   io.Closer
-	closed   atomic.Bool
 	asking   atomic.Bool
-	response chan error // to the request that is being asked
+	response chan error    // to the request that is being asked
+	done     chan struct{} // closed when the connection has ended
 
 	mu    sync.Mutex // serializes the writes
 	write func([]byte) error
 }
 
 func newLink(u *user, socket io.Closer, write func([]byte) error) *link {
-	return &link{user: u, socket: socket, write: write, response: make(chan error, 1)}
+	return &link{user: u, socket: socket, write: write, response: make(chan error, 1), done: make(chan struct{})}
 }
 
 // say sends a request without waiting for its response.
@@ -39,6 +38,8 @@ func (l *link) ask(ctx context.Context, format string, args ...any) error {
 	select {
 	case err := <-l.response:
 		return err
+	case <-l.done:
+		return fmt.Errorf("the server has closed the connection of %s", l.user.name)
 	case <-ctx.Done():
 		return fmt.Errorf("%s got no response: %w", l.user.name, ctx.Err())
 	}
@@ -61,13 +62,9 @@ func (l *link) rejected(text []byte) {
 }
 
 // ended reports the end of the connection.
-func (l *link) ended(cause error) {
-	if !l.respond(errors.Join(errors.New("the connection has ended"), cause)) && !l.closed.Load() {
-		l.user.load.failed("disconnected")
-	}
+func (l *link) ended() {
+	l.user.load.failed("disconnected") // no result is reported after the load has closed its connections
+	close(l.done)
 }
 
-func (l *link) close() {
-	l.closed.Store(true)
-	_ = l.socket.Close() // it may be closed already
-}
+func (l *link) close() { _ = l.socket.Close() } // it may be closed already

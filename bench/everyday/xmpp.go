@@ -57,7 +57,7 @@ func (c *xmppClient) read(tcp net.Conn) {
 	for stanzas.Scan() {
 		c.handle(stanzas.Bytes())
 	}
-	c.ended(stanzas.Err())
+	c.ended()
 }
 
 func (c *xmppClient) handle(stanza []byte) {

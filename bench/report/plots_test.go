@@ -99,6 +99,34 @@ func TestBarsAreOfOneComparison(t *testing.T) {
 }
 
 // TestLinesLookDifferent: two lines of one colour cannot be told apart.
+func TestEverydayHasOneLinePerSystemAndClient(t *testing.T) {
+	var results []bench.Result
+	for _, rate := range []float64{67, 500} {
+		for _, line := range []struct {
+			system string
+			config map[string]any
+		}{
+			{"chatnode", map[string]any{"nodes": 3, "clients": "subscriptions"}},
+			{"chatnode", map[string]any{"nodes": 3, "clients": "conversation list"}},
+			{"ejabberd", map[string]any{"nodes": 3}},
+			{"ejabberd", map[string]any{"nodes": 1}},
+		} {
+			line.config["rate"] = rate
+			r := result(line.system, "everyday", "", rate, line.config, time.Millisecond)
+			r.Latency = map[string]bench.Latency{"delivery": r.Latency["ack"]}
+			results = append(results, r)
+		}
+	}
+	now := runOf(t, false, results...)
+	figs, err := everydayCurves(now, nil)
+	if err != nil || len(figs) != 2 || len(figs[0].legend) != 1 || len(figs[1].legend) != 3 {
+		t.Errorf("got %+v, %v, want one line for one node, and three for three nodes", figs, err)
+	}
+	if rates := bySystem(now.results); len(rates) > 0 {
+		t.Errorf("the given rates are compared like measured ones: %v", rates)
+	}
+}
+
 func TestLinesLookDifferent(t *testing.T) {
 	seen := map[string]int{}
 	for i := range 2 * linesMax {

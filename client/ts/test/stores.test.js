@@ -30,6 +30,29 @@ test("the inbox has ordered rows with last messages, data and unread counts", as
   await shows(t, inbox, (state) => state.rows.length === 1);
 });
 
+test("the rows of closed conversations follow what other members and devices do", async (t) => {
+  const { owner, user, conv } = await group(t);
+  const [phone, inbox, seqs] = [client(t, user), inboxOf(started(t, user)), {}];
+  await shows(t, inbox, ({ status }) => status === "live");
+  const send = async (from, text, to) => (seqs[text] = (await from.send({ ...(to ? { to } : { conv }), text })).seq);
+  const shown = ({ rows, unread }) => [...rows.map((row) => `${row.title ?? row.kind}: ${row.last?.text} (${row.unread})`), unread].join(", ");
+  for (const [act, want] of [
+    [() => send(owner, "one"), "Tea: one (1), 1"],
+    [() => send(owner, "two"), "Tea: two (2), 2"],
+    [() => owner.edit(conv, seqs.two, "three"), "Tea: three (2), 2"],
+    [() => owner.erase(conv, seqs.two), "Tea: one (1), 1"],
+    [() => owner.alter(conv, { title: "Coffee" }), "Coffee: one (1), 1"],
+    [() => send(owner, "hi", user), "direct: hi (1), Coffee: one (1), 2"],
+    [() => phone.mark({ conv, read: seqs.one }), "direct: hi (1), Coffee: one (0), 1"],
+    [() => send(phone, "mine"), "Coffee: mine (0), direct: hi (1), 1"],
+    [() => phone.erase(conv, seqs.mine).then(() => owner.erase(conv, seqs.one)), "Coffee: undefined (0), direct: hi (1), 1"],
+  ]) {
+    await act();
+    await shows(t, inbox, (state) => shown(state) === want);
+  }
+  assert.equal(shown(await shows(t, inboxOf(started(t, user)), ({ status }) => status === "live")), shown(inbox.getSnapshot()));
+});
+
 test("a timeline has receipts, typing and membership changes, next to other subscriptions", async (t) => {
   const { owner, user, conv } = await group(t);
   const chat = started(t, user);
