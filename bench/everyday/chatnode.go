@@ -44,7 +44,8 @@ func (s *chatnode) connect(ctx context.Context, u *user) (connection, error) {
 	c := &chatnodeClient{subscribe: s.subscribe, heads: make(map[string]int)}
 	c.link = newLink(u, ws, func(b []byte) error { return ws.WriteMessage(websocket.TextMessage, b) })
 	go c.read(ws)
-	return c, c.ask(ctx, `{"type":"hello","ref":%d,"version":%d,"token":%q,"device":"phone"}`, refAsked, wire.Version, token)
+	err = c.ask(ctx, `{"type":"hello","ref":%d,"version":%d,"token":%q,"device":"phone"}`, refAsked, wire.Version, token)
+	return c, err
 }
 
 // The references of requests tell their responses apart.

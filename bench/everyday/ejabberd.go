@@ -85,7 +85,7 @@ func (e *ejabberd) start(ctx context.Context, nodes int, users []*user) error {
 	if err := e.database.start(ctx, nodes); err != nil {
 		return err
 	}
-	script := append(schema, "\nCOPY users (username, password) FROM stdin;\n"...) //nolint:gocritic // schema is not used again
+	script := fmt.Appendf(nil, "%s\nCOPY users (username, password) FROM stdin;\n", schema)
 	for _, u := range users {
 		script = fmt.Appendf(script, "%s\t%s\n", u.name, e.password)
 	}

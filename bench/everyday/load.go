@@ -165,8 +165,8 @@ func (l *load) play(ctx context.Context, rate float64, from, to time.Duration) {
 		}
 		u := l.users[l.rnd.IntN(len(l.users))]
 		l.send(u, u.convs[l.rnd.IntN(len(u.convs))], due)
-		if old := l.oldGroups(); l.rnd.Float64() < pagesPerMessage {
-			c := old[l.rnd.IntN(len(old))]
+		if l.rnd.Float64() < pagesPerMessage {
+			c := l.convs[l.rnd.IntN(len(l.oldGroups()))]
 			c.members[l.rnd.IntN(groupSize)].conn.readPage(c)
 		}
 		for ; l.pings < l.pingsDue(due); l.pings++ {

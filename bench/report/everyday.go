@@ -14,7 +14,8 @@ import (
 func everydayCurves(now, baseline *run) (all []*figure, _ error) {
 	var sizes []float64
 	for _, r := range now.results {
-		if nodes, _ := number(r, "nodes"); r.Workload == everyday.Name {
+		if r.Workload == everyday.Name {
+			nodes, _ := number(r, "nodes")
 			sizes = appendNew(sizes, nodes)
 		}
 	}

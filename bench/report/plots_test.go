@@ -119,8 +119,11 @@ func TestEverydayHasOneLinePerSystemAndClient(t *testing.T) {
 	}
 	now := runOf(t, false, results...)
 	figs, err := everydayCurves(now, nil)
-	if err != nil || len(figs) != 2 || len(figs[0].legend) != 1 || len(figs[1].legend) != 3 {
-		t.Errorf("got %+v, %v, want one line for one node, and three for three nodes", figs, err)
+	if err != nil || len(figs) != 2 {
+		t.Fatalf("got %d figures, %v, want one for each cluster size", len(figs), err)
+	}
+	if one, three := len(figs[0].legend), len(figs[1].legend); one != 1 || three != 3 {
+		t.Errorf("%d lines for one node and %d for three, want 1 and 3", one, three)
 	}
 	if rates := bySystem(now.results); len(rates) > 0 {
 		t.Errorf("the given rates are compared like measured ones: %v", rates)

@@ -98,6 +98,7 @@ func TestDelayFollowsTheRunQueue(t *testing.T) {
 		"one long pause":                  {[]sample{busy, {1000, 0, 0}}, time.Minute, 1, 2 * sampleEvery},
 		"a burst in every sample":         {[]sample{{100, 1.2, 0.6}}, sampleEvery, 50, 0},
 		"bursts that fill a whole sample": {[]sample{{100, 1, 1}, surge, {100, 1, 1}, quiet}, sampleEvery, 50, 0},
+		"a collection on a busy node":     {[]sample{{32, 2, 0}}, sampleEvery, 10, 0},
 		"a surge":                         {[]sample{surge}, sampleEvery, 50, DelayMax},
 		"a surge on a shared machine":     {[]sample{{100, 0.5, 0}}, sampleEvery, 50, DelayMax},
 		"a surge on a large machine":      {[]sample{{100, 2, 30}}, sampleEvery, 50, DelayMax},

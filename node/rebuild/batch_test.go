@@ -86,7 +86,8 @@ func TestForkTakesFewRoundTrips(t *testing.T) {
 			trips++
 			return verify.Roots(view(t, b.states()[0]), 1, wanted)
 		})
-		if check(t, err); got != want || trips > 2 {
+		check(t, err)
+		if got != want || trips > 2 {
 			t.Errorf("found %q in %d round trips, want %q in at most 2", got, trips, want)
 		}
 		b.do(t, fsmtest.Epoch, fsmtest.Send("g1", "ann", newID(1<<22), "different"))

@@ -70,7 +70,8 @@ func (d *RowDetails) isWhole() bool { return d.Last.Salt != chat.Salt{} }
 // walkWhole encodes or decodes the fields that make the last message a complete entry.
 func (d *RowDetails) walkWhole(c *flat.Codec) {
 	whole := d.isWhole()
-	if c.Flags(&whole); whole {
+	c.Flags(&whole)
+	if whole {
 		c.Fixed(d.Last.Salt[:])
 		flat.Str8(c, &d.Last.Device)
 	}
