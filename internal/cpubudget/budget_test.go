@@ -20,6 +20,7 @@ type oversleeping struct {
 func (c oversleeping) Park(d time.Duration) { time.Sleep(d + c.by) }
 
 func TestShares(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // the race detector can crash if two threads fire timers of a bubble at once (golang/go#78156)
 	saturated := Virtual{Cores: 2, Used: 2}
 	for name, tt := range map[string]struct {
 		cpu            CPU
