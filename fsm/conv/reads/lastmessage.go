@@ -230,6 +230,9 @@ func wholeEntryOf(e *rows.Stored) wholeEntry {
 
 // complete adds the rest of its entry to a last message. Processes below feature level 9 could not decode it.
 func (in *reading) complete(m *wire.LastMessage, rest *wholeEntry, group uint32) error {
+	if *rest == (wholeEntry{}) {
+		return nil
+	}
 	level, err := fsm.ReadLevel(in.r, group)
 	if err != nil || level < fsm.Level9 {
 		return err

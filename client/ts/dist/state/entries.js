@@ -25,9 +25,4 @@ export function withoutReply(root, left) {
     return { ...root, note: { seq: root.seq, ...root.note, replies, ...repliers } };
 }
 /** Returns the conversation's latest entry if the row has all of it. */
-export function entryOf({ last, msg_no }) {
-    if (!last?.salt)
-        return undefined;
-    const { seq, time, sender, device, id, salt, content_type, text } = last;
-    return { seq, msg_no, time, sender, device, id, type: "message", salt, content_type, text };
-}
+export const entryOf = ({ last, msg_no }) => (last?.salt ? { ...last, salt: last.salt, msg_no, type: "message" } : undefined);

@@ -10,6 +10,7 @@ import { isCrowded } from "./membership.js";
 const prefix = "page/";
 const readEvery = 10_000; // ms; the minimum interval between two reads of a page
 const crowdReadEvery = 60_000; // ms; thousands of clients react to each entry of a crowded conversation
+const largePageEntries = 200;
 const pageChars = 128 << 10; // of JSON
 
 /** What a timeline shows after an offline start. */
@@ -96,7 +97,7 @@ export class CachedPages {
     if (page.entries.some((entry) => entry.unreadable)) return false; // its key may have arrived by the next start
     let chars = JSON.stringify(page.info ?? "").length;
     const fits = (entry: Noted) => (chars += JSON.stringify(entry).length) <= pageChars;
-    const entries = page.entries.slice(this.cache.large ? 0 : -pageEntries).reverse().filter(fits).reverse();
+    const entries = page.entries.slice(this.cache.large ? -largePageEntries : -pageEntries).reverse().filter(fits).reverse();
     const quotes = page.quotes?.filter((quote) => quote.seq < (entries[0]?.seq ?? 0) && !quote.unreadable && fits(quote));
     const more = page.more || entries.length < page.entries.length;
     const { seq = 0, msg_no = 0 } = entries.at(-1) ?? {};
@@ -147,17 +148,10 @@ export class CachedPages {
         if (isThread) return this.delete(key); // any reaction in the conversation would cause a request for each of its threads
         await this.cache.set(prefix + key, { entries: [], head: 0, more: true, retention: 0, changes: 0, used: page.used } satisfies CachedPage);
       } else if (page?.head && (isThread ? (row.answer ?? 0) : (row.last?.seq ?? row.head)) <= page.head) return;
-      else if (page?.head === row.head - 1 && this.#extend(key, page, row)) return;
-      this.#readSoon(key);
+      const next = !isThread && entryOf(row);
+      if (next && page?.head === next.seq - 1) this.save(key, { ...page, entries: [...page.entries, next], head: next.seq }, page.used);
+      else this.#readSoon(key);
     });
-  }
-
-  /** Adds the row's message to the page that ends before it. Returns whether it could. */
-  #extend(key: string, page: CachedPage, row: FeedRow): boolean {
-    const entry = key === row.conv && page.head > 0 && entryOf(row);
-    if (!entry) return false;
-    const entries = [...page.entries.slice(-Math.max(page.entries.length - 1, pageEntries)), entry];
-    return this.save(key, { ...page, entries, head: entry.seq, more: page.more || entries.length <= page.entries.length }, page.used);
   }
 
   /** The pages are read one after another. After a failure, the next change or connection causes another attempt. */

@@ -44,8 +44,4 @@ export function withoutReply(root: Noted, left: Entry[]): Noted {
 }
 
 /** Returns the conversation's latest entry if the row has all of it. */
-export function entryOf({ last, msg_no }: FeedRow): Noted | undefined {
-  if (!last?.salt) return undefined;
-  const { seq, time, sender, device, id, salt, content_type, text } = last;
-  return { seq, msg_no, time, sender, device, id, type: "message", salt, content_type, text };
-}
+export const entryOf = ({ last, msg_no }: FeedRow): Noted | undefined => (last?.salt ? { ...last, salt: last.salt, msg_no, type: "message" } : undefined);
