@@ -19,8 +19,8 @@ const (
 	largeEntry    = 8 // commands; a limit of 40 doubles the latency of requests at half of peak load
 
 	// A process is overloaded while this many goroutines per core are waiting to run, on average, and it has less than a share of its cores
-	// to spare. A burst makes the queue just as long, but leaves idle time in its own sample or in the one before. A garbage
-	// collection on a busy node queues up to about 16 goroutines per core, and a surge hundreds.
+	// to spare. A burst makes the queue just as long, but leaves idle time in its own sample or in the one before. On a busy
+	// node, a burst such as a garbage collection queues 10 to 20 goroutines per core, and a surge hundreds.
 	runQueueMax   = 32
 	spareShareMin = 1.0 / 8
 )
