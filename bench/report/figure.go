@@ -6,6 +6,7 @@ import (
 	"html"
 	"html/template"
 	"image/color"
+	"math"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -174,7 +175,7 @@ func (f *figure) render(newCanvas func(height vg.Length) vg.CanvasWriterTo, titl
 	c.SetColor(color.White)
 	c.Fill(c.Path())
 	c.FillText(titleStyle, vg.Point{X: margin, Y: c.Max.Y - margin}, title)
-	f.plot.Draw(draw.Crop(c, margin, -margin, below, -above))
+	drawPlot(*f.plot, draw.Crop(c, margin, -margin, below, -above))
 	top := below - margin
 	for i, entry := range f.legend {
 		box := vg.Rectangle{Min: vg.Point{X: margin, Y: top - legendStyle.Font.Size}, Max: vg.Point{X: margin + sampleWidth, Y: top}}
@@ -185,6 +186,21 @@ func (f *figure) render(newCanvas func(height vg.Length) vg.CanvasWriterTo, titl
 	var b bytes.Buffer
 	_, err = canvas.WriteTo(&b)
 	return b.Bytes(), err
+}
+
+// drawPlot draws the axis labels itself. The plotter would make room for each at the arithmetic mean of its axis. On a logarithmic axis,
+// that is near the end, so the plot would shrink.
+func drawPlot(p plot.Plot, c draw.Canvas) {
+	x, y := p.X.Label, p.Y.Label
+	p.X.Label.Text, p.Y.Label.Text = "", ""
+	inner := draw.Crop(c, y.TextStyle.Height(y.Text)+y.Padding, 0, x.TextStyle.Height(x.Text)+x.Padding, 0)
+	p.Draw(inner)
+
+	data := p.DataCanvas(inner)
+	center := data.Center()
+	c.FillText(x.TextStyle, vg.Point{X: center.X, Y: c.Min.Y}, x.Text)
+	y.TextStyle.Rotation, y.TextStyle.YAlign = math.Pi/2, draw.YTop
+	c.FillText(y.TextStyle, vg.Point{X: c.Min.X, Y: center.Y}, y.Text)
 }
 
 func (f *figure) svg(title string) ([]byte, error) {
