@@ -81,6 +81,7 @@ func deliveredIn(w *testCluster, kind, state string) string {
 	case "conversation deleted":
 		do(conv.Delete{Conv: "tea", Actor: "ann", Device: "phone", ClientID: w.id()})
 	}
+	w.wait(time.Second) // an attempt that has already read the text still fails
 	w.set(func() { w.down = false })
 	w.wait(20 * time.Minute)
 	w.mu.Lock()
