@@ -103,3 +103,39 @@ func TestUpdatesOmitWhatTheClientHasRead(t *testing.T) {
 		tablet.Find("one row", func(r *wire.Reply) bool { return r.Ref == 0 && len(r.Feed.Rows) == 1 && r.Feed.Rows[0].Conv == "b" })
 	})
 }
+
+// The leaders must always read what the user's remaining list needs, or its session discards every update.
+func TestUpdatesFollowTheOptionsOfTheList(t *testing.T) {
+	for name, change := range map[string]func(*sessiontest.Cluster, *sessiontest.Device){
+		"a later request asks for last messages": func(_ *sessiontest.Cluster, bob *sessiontest.Device) {
+			bob.Send(`{"type":"feed","ref":2,"last":true}`)
+			bob.Answer(2)
+		},
+		"a list with other options is closed": func(c *sessiontest.Cluster, _ *sessiontest.Device) {
+			c.Follows.OpenList("bob", fanout.ListSubscription{Interest: fanout.InterestMax, Moved: func(shard.GroupID, *fanout.Update) {}})()
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				c := sessiontest.New(t)
+				c.Do(t, fsm.RaiseLevel{To: fsm.Level6})
+				c.Room(t, "a", "bob")
+				deps, backend := c.Deps(), &countedReads{Backend: c}
+				deps.Backend = backend
+				bob := sessiontest.Login(t, sessiontest.Config(), deps, "bob", "phone")
+				bob.Send(`{"type":"feed","ref":1}`)
+				bob.Answer(1)
+				time.Sleep(time.Second)
+				change(c, bob)
+				time.Sleep(time.Second)
+				backend.reads.Store(0)
+
+				c.Say(t, "a", 1, "one")
+				bob.Find("the update", func(r *wire.Reply) bool { return r.Ref == 0 && r.Feed.TotalUnread == 1 })
+				if got := backend.reads.Load(); got != 0 {
+					t.Errorf("the list was read %d times, want 0", got)
+				}
+			})
+		})
+	}
+}

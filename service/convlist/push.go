@@ -29,7 +29,8 @@ type feedPush struct {
 	moved     changes // since the last read started
 	partial   bool    // the latest update may have had a wrong total
 	pacer     ratelimit.Pacer
-	unread    unreadSums // once the client follows the list, accessed only by the goroutine that reads
+	interest  fanout.Interest // of the subscription
+	unread    unreadSums      // once the client follows the list, accessed only by the goroutine that reads
 	retry     time.Duration
 	timer     *time.Timer // fires the next retry
 }
@@ -74,26 +75,33 @@ func (l *Live) Follow(req *wire.FeedRequest, token string) {
 		p.token, p.unread = token, unreadSums{}
 	}
 	p.following = true
-	sub := fanout.ListSubscription{Moved: func(g shard.GroupID, update *fanout.Update) { l.feedMoved(p, g, update) }}
+	q := queryOf(l.deps.Backend, l.deps.Who.User, l.nextRequest(p))
+	sub := fanout.ListSubscription{Interest: fanout.InterestOf(&q), Moved: func(g shard.GroupID, u *fanout.Update) { l.feedMoved(p, g, u) }}
 	if first {
-		q := queryOf(l.deps.Backend, l.deps.Who.User, l.nextRequest(p))
-		sub.Interest, sub.Indexed = fanout.InterestOf(&q), p.unread.indexed
+		sub.Indexed = p.unread.indexed
 	}
+	changed := sub.Interest != p.interest && !p.stopped // a later request can ask for last messages
+	p.interest = sub.Interest
 	l.mu.Unlock()
-	if !first {
+	if !changed {
 		return
 	}
+	l.subscribe(p, sub)
+	if first && !complete {
+		l.feedMoved(p, shard.Meta, nil)
+	}
+}
+
+// subscribe replaces the subscription of a list.
+func (l *Live) subscribe(p *feedPush, sub fanout.ListSubscription) {
 	stop := l.deps.Follow(l.deps.Who.User, sub)
 	l.mu.Lock()
-	over := p.stopped
-	if !over {
-		p.stop = stop
+	if !p.stopped {
+		stop, p.stop = p.stop, stop
 	}
 	l.mu.Unlock()
-	if over {
+	if stop != nil {
 		stop()
-	} else if !complete {
-		l.feedMoved(p, shard.Meta, nil)
 	}
 }
 

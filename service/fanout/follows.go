@@ -38,11 +38,20 @@ type Follows struct {
 
 // subscribers are the subscriptions to one user's conversation list.
 type subscribers struct {
-	interest Interest // of the latest subscription that wants updates; the others read for themselves if their interest differs
+	open     []*ListSubscription // replaced when an element is removed, so that it can be read without the lock
+	interest Interest            // as registered with the leaders
+	groups   groupSet            // the groups that have sent a notification, which every group with conversations of the user does
+	at       *located            // nil if the user is followed on all nodes
+}
 
-	moved  []*Moved // replaced when an element is removed, so that it can be read without the lock
-	groups groupSet // the groups that have sent a notification, which every group with conversations of the user does
-	at     *located // nil if the user is followed on all nodes
+// wanted returns the interest of the latest subscription that wants updates. The others read for themselves if their interest differs.
+func (s *subscribers) wanted() Interest {
+	for _, sub := range slices.Backward(s.open) {
+		if sub.Interest.hasRows() {
+			return sub.Interest
+		}
+	}
+	return Signals
 }
 
 type groupSet [shard.GroupsMax/64 + 1]uint64
@@ -81,33 +90,25 @@ type ListSubscription struct {
 
 // OpenList is like [Follows.Open] for a caller that may want updates, or has read the list already.
 func (f *Follows) OpenList(user chat.UserID, s ListSubscription) (stop func()) {
-	moved := s.Moved
 	f.mu.Lock()
 	subs, registered := f.users[user]
 	if !registered { // each leader sends the first notifications for its groups
 		subs = new(subscribers)
 		f.users[user] = subs
 	}
-	if !registered || s.Interest.hasRows() && s.Interest != subs.interest {
-		subs.interest = s.Interest
-		f.local.Follow(user, f, s.Interest)
-		switch {
-		case subs.at != nil:
-			f.followAt(subs.at.nodes, user, s.Interest)
-		case registered || !f.locate(user, subs, s.Indexed):
-			f.others(user, s.Interest)
-		}
-	}
-	subs.moved = append(subs.moved, &moved)
+	subs.open = append(subs.open, &s)
+	f.register(user, subs, s.Indexed)
 	f.mu.Unlock()
 	if registered {
-		moved(shard.Meta, nil)
+		s.Moved(shard.Meta, nil)
 	}
 	return func() {
 		f.mu.Lock()
 		defer f.mu.Unlock()
-		subs.moved = slices.DeleteFunc(slices.Clone(subs.moved), func(p *Moved) bool { return p == &moved })
-		if len(subs.moved) == 0 && f.users[user] == subs {
+		subs.open = slices.DeleteFunc(slices.Clone(subs.open), func(other *ListSubscription) bool { return other == &s })
+		if len(subs.open) > 0 {
+			f.register(user, subs, 0)
+		} else if f.users[user] == subs {
 			delete(f.users, user)
 			f.local.Unfollow(user, f)
 			if subs.at != nil {
@@ -119,9 +120,26 @@ func (f *Follows) OpenList(user chat.UserID, s ListSubscription) (stop func()) {
 	}
 }
 
+// register tells the leaders what a user's subscriptions want, if that has changed. Only the first call uses [ListSubscription.Indexed].
+// The caller holds f.mu.
+func (f *Follows) register(user chat.UserID, subs *subscribers, indexed uint64) {
+	interest, first := subs.wanted(), subs.interest == Unfollowed
+	if interest == subs.interest {
+		return
+	}
+	subs.interest = interest
+	f.local.Follow(user, f, interest)
+	switch {
+	case subs.at != nil:
+		f.followAt(subs.at.nodes, user, interest)
+	case !first || !f.locate(user, subs, indexed):
+		f.others(user, interest)
+	}
+}
+
 // FeedMoved implements [Follower].
 func (f *Follows) FeedMoved(user chat.UserID, g shard.GroupID, update *Update) {
-	var all []*Moved
+	var all []*ListSubscription
 	f.mu.Lock()
 	if owner, ok := userOfIndex(user); ok {
 		if subs := f.users[owner]; subs != nil && subs.at != nil && subs.at.home == g { // the index is also read when its group changes
@@ -129,11 +147,11 @@ func (f *Follows) FeedMoved(user chat.UserID, g shard.GroupID, update *Update) {
 		}
 	} else if subs := f.users[user]; subs != nil && g <= shard.GroupsMax {
 		subs.groups.add(g)
-		all = subs.moved
+		all = subs.open
 	}
 	f.mu.Unlock()
-	for _, moved := range all {
-		(*moved)(g, update)
+	for _, s := range all {
+		s.Moved(g, update)
 	}
 }
 
