@@ -120,13 +120,12 @@ func (p page) build(files map[string]string) error {
 type sharedExports map[string]string
 
 // add exports the bindings that a chunk imports from a module, and returns the bindings to import from the entry point instead.
-// The exported names are truncated, because they count toward the first load. One that is already taken gets a suffix.
+// A name that another module already exports gets a suffix.
 func (s sharedExports) add(bindings, module string) string {
-	const nameMax = 3
 	var renamed []string
 	for binding := range strings.SplitSeq(bindings, ",") {
 		words := strings.Fields(binding) // "name" or "name as local"
-		for name := words[0][:min(len(words[0]), nameMax)]; ; name += "$" {
+		for name := words[0]; ; name += "$" {
 			statement := fmt.Sprintf("export { %s as %s } from %q;\n", words[0], name, "./"+module)
 			if s[name] == "" || s[name] == statement {
 				s[name] = statement

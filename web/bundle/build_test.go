@@ -45,7 +45,7 @@ func TestPartsShareModulesWithTheirScript(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := files["js/app.js"]; !strings.Contains(got, " as sta}") || strings.Contains(got, "in the part") {
+	if got := files["js/app.js"]; !strings.Contains(got, " as state}") || strings.Contains(got, "in the part") {
 		t.Errorf("the script must export state and leave the part out:\n%s", got)
 	}
 	if got := files["js/lazy/two.js"]; !strings.Contains(got, `from"../../js/app.js"`) || strings.Contains(got, "in the script") {

@@ -52,7 +52,7 @@ var chunks = map[string][]string{
 // rest out of the first load.
 var unshared = []string{
 	"sdk/access.js", "sdk/blob.js", "sdk/compose/audience.js", "sdk/content.js", "sdk/files.js", "sdk/media/kinds.js", "sdk/media/paths.js",
-	"sdk/messages/actions.js", "sdk/transfer.js", "sdk/user-groups.js",
+	"sdk/messages/actions.js", "sdk/messages/avatars.js", "sdk/notify.js", "sdk/transfer.js", "sdk/user-groups.js",
 }
 
 // chunkOf returns the name of the output file that contains a dynamically imported module.

@@ -6,8 +6,9 @@ import { fresh, urls } from "./nodes.js";
 import { app, group, offline, shows, started, textsOf, WatchedStorage } from "./stores.js";
 
 /** A group with two messages, and the storage of a device that has shown them and is now closed. */
-async function cached(t) {
+async function cached(t, settings) {
   const { owner, user, conv } = await group(t);
+  if (settings) await owner.alter(conv, settings);
   const storage = new WatchedStorage();
   await owner.send({ conv, text: "kept" });
   const { seq } = await owner.send({ conv, text: "secret" });
@@ -46,7 +47,7 @@ test("messages that arrived since are added to the cached ones without a gap", a
 });
 
 test("a closed conversation takes short messages from the list, and reads the others", async (t) => {
-  const { owner, user, conv, storage, seq } = await cached(t);
+  const { owner, user, conv, storage, seq } = await cached(t, { retention_ms: 3_600_000 }); // the row's expiry is not part of the entry
   const chat = started(t, user, { storage });
   await shows(t, inboxOf(chat), ({ status }) => status === "live");
   const { mock } = t.mock.method(chat, "history");

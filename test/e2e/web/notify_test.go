@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
@@ -89,6 +90,11 @@ func choices(ann *subscriber, say func(client.Message) chat.Seq) {
 	ann.titled("(3) ")
 	say(client.Message{Text: "now for all"})
 	ann.sees("tea: bob: now for all")
+	phone := program(ann.t, ann.c, "ann")
+	defer func() { _ = phone.Close() }()
+	say(client.Message{Text: "before her own"}) // a scheduled message leaves it unread, and replaces it in the row
+	ann.must(phone.Schedule(ann.t.Context(), chat.Scheduled{Kind: chat.ScheduledMessage, Conv: "tea", Text: "hers", DueMS: time.Now().UnixMilli()}))
+	ann.sees("tea: bob: before her own")
 
 	ann.rowMenu("tea", "Mute…", "Mute until tomorrow")
 	ann.titled("")

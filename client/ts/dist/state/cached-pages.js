@@ -131,8 +131,9 @@ export class CachedPages {
                 if (isThread)
                     return this.delete(key); // any reaction in the conversation would cause a request for each of its threads
                 await this.cache.set(prefix + key, { entries: [], head: 0, more: true, retention: 0, changes: 0, used: page.used });
+                return this.#readSoon(key);
             }
-            else if (page?.head && (isThread ? (row.answer ?? 0) : (row.last?.seq ?? row.head)) <= page.head)
+            if (page?.head && (isThread ? (row.answer ?? 0) : (row.last?.seq ?? row.head)) <= page.head)
                 return;
             const next = !isThread && entryOf(row);
             if (next && page?.head === next.seq - 1)

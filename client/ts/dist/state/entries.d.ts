@@ -23,4 +23,4 @@ export declare function noted(message: Noted, by: Entry, self: string): Noted;
 /** Returns the first message of a thread after a reply was deleted. `left` are the remaining replies that are loaded. */
 export declare function withoutReply(root: Noted, left: Entry[]): Noted;
 /** Returns the conversation's latest entry if the row has all of it. */
-export declare const entryOf: ({ last, msg_no }: FeedRow) => Noted | undefined;
+export declare function entryOf({ last, msg_no }: FeedRow): Noted | undefined;

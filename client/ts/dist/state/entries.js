@@ -25,4 +25,9 @@ export function withoutReply(root, left) {
     return { ...root, note: { seq: root.seq, ...root.note, replies, ...repliers } };
 }
 /** Returns the conversation's latest entry if the row has all of it. */
-export const entryOf = ({ last, msg_no }) => (last?.salt ? { ...last, salt: last.salt, msg_no, type: "message" } : undefined);
+export function entryOf({ last, msg_no }) {
+    if (!last?.salt)
+        return undefined;
+    const { expires: _, ...fields } = last;
+    return { ...fields, salt: last.salt, msg_no, type: "message" };
+}

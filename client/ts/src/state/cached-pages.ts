@@ -147,7 +147,9 @@ export class CachedPages {
       if (page?.head && row.head - row.msg_no > page.changes) {
         if (isThread) return this.delete(key); // any reaction in the conversation would cause a request for each of its threads
         await this.cache.set(prefix + key, { entries: [], head: 0, more: true, retention: 0, changes: 0, used: page.used } satisfies CachedPage);
-      } else if (page?.head && (isThread ? (row.answer ?? 0) : (row.last?.seq ?? row.head)) <= page.head) return;
+        return this.#readSoon(key);
+      }
+      if (page?.head && (isThread ? (row.answer ?? 0) : (row.last?.seq ?? row.head)) <= page.head) return;
       const next = !isThread && entryOf(row);
       if (next && page?.head === next.seq - 1) this.save(key, { ...page, entries: [...page.entries, next], head: next.seq }, page.used);
       else this.#readSoon(key);

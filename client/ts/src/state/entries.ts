@@ -44,4 +44,8 @@ export function withoutReply(root: Noted, left: Entry[]): Noted {
 }
 
 /** Returns the conversation's latest entry if the row has all of it. */
-export const entryOf = ({ last, msg_no }: FeedRow): Noted | undefined => (last?.salt ? { ...last, salt: last.salt, msg_no, type: "message" } : undefined);
+export function entryOf({ last, msg_no }: FeedRow): Noted | undefined {
+  if (!last?.salt) return undefined;
+  const { expires: _, ...fields } = last;
+  return { ...fields, salt: last.salt, msg_no, type: "message" };
+}
