@@ -146,7 +146,7 @@ export class InPageNotifications {
     const view = !addressed && this.#model.room(row.conv).threaded ? "timeline" : "messages";
     const [newest, known] = [addressed ?? row.head, entryOf(row)];
     const read = () => client.history(row.conv, { view, before: newest + 1, limit: addressed ? 1 : newestMax });
-    const { entries, notes = [] } = known?.seq === newest && known.sender !== me ? { entries: [known] } : await read();
+    const { entries, notes = [] } = known && known.seq === newest && known.sender !== me ? { entries: [known] } : await read();
     const notesToSelf = row.conv === this.#model.directID(me); // only scheduled messages are unread there
     const message = entries
       .filter((entry) => !isImported(entry))
