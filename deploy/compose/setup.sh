@@ -20,14 +20,6 @@ random() {
 	head -c 32 /dev/urandom | base64
 }
 
-rotate() { # the nodes have just started, and may not have a quorum yet
-	for _ in $(seq 30); do
-		chatnode join-token rotate && return
-		sleep 2
-	done
-	return 1
-}
-
 case $1 in
 secrets)
 	[ -s auth.secret ] || save auth.secret random
@@ -43,7 +35,7 @@ init)
 	result=$(chatnode init)
 	echo "$result"
 	case $result in
-	*"already exists"*) save join.token rotate ;; # the secrets were lost, so the cluster does not know the new token
+	*"already exists"*) save join.token chatnode join-token rotate ;; # the secrets were lost, so the cluster does not know the new token
 	esac
 	save initialized echo "$result"
 	;;

@@ -3,10 +3,12 @@
 package nodetest
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"regexp"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
@@ -16,7 +18,23 @@ import (
 func TestJoinTokenIsReplaced(t *testing.T) {
 	t.Parallel()
 	c := clustertest.Start(t, clustertest.Config{Nodes: 2, Groups: 1})
-	stdout, stderr, code := clustertest.Run(t, "join-token", "rotate", "--addr", c.Nodes[1].URL(), "--auth-secret-file", c.SecretFile())
+	// The command arrives before the quorum has returned, as in a setup script.
+	c.Nodes[0].Kill(t)
+	var stdout, stderr string
+	var code int
+	var rotating sync.WaitGroup
+	defer rotating.Wait()
+	rotating.Go(func() {
+		stdout, stderr, code = clustertest.Run(t, "join-token", "rotate", "--addr", c.Nodes[1].URL(), "--auth-secret-file", c.SecretFile())
+	})
+	clustertest.Until(t, "an attempt has failed", func() error {
+		if !strings.Contains(c.Nodes[1].Log(), "action=join-token") {
+			return errors.New("not yet")
+		}
+		return nil
+	})
+	c.Nodes[0].Start(t)
+	rotating.Wait()
 	token := strings.TrimSpace(stdout)
 	if code != 0 || len(token) != 32 || strings.Count(stdout, "\n") != 1 {
 		t.Fatalf("rotate: code %d, %q, %s", code, stdout, stderr)

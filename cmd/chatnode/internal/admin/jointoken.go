@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"context"
 	"encoding/hex"
+	"errors"
 	"fmt"
+	"net/url"
 	"slices"
 	"time"
 
@@ -14,6 +16,7 @@ import (
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/adminclient"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
 	"github.com/chatnode/chatnode/fsm/meta"
+	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/node/admin"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/shard"
@@ -37,14 +40,14 @@ func (a *app) joinTokenCommand() *cobra.Command {
 because the cluster stores only its hash.
 
 The old token stops working immediately. Nodes that have already joined are not
-affected, and they do not need a token to restart.`,
+affected, and they do not need a token to restart. If the cluster has no quorum,
+the command keeps trying for a minute.`,
 		Example: "  chatnode cluster join-token rotate > join.token",
 		Args:    cobra.NoArgs,
 	}
 	a.WithClient(rotate, func(ctx context.Context, c *adminclient.Client, _ []string) error {
 		token := datadir.RandomHex(datadir.JoinTokenMin)
-		hash := meta.HashToken(token)
-		err := adminclient.Command(ctx, c, "/v1/admin/join-token", admin.JoinTokenRequest{Hash: hex.EncodeToString(hash[:])})
+		err := setSharedToken(ctx, c, token)
 		if code := chat.CodeOf(err); code == chat.Unavailable || code == chat.Timeout {
 			return fmt.Errorf("%w; the old token may already be revoked, so run chatnode join-token rotate again", err)
 		}
@@ -58,6 +61,29 @@ affected, and they do not need a token to restart.`,
 	})
 	cmd.AddCommand(a.createTokenCommand(), a.listTokensCommand(), a.revokeTokenCommand(), rotate)
 	return cmd
+}
+
+const (
+	quorumWait  = time.Minute
+	quorumPause = 500 * time.Millisecond
+)
+
+// setSharedToken waits for a node that responds but has no quorum, because setup scripts run it just after they have started the nodes.
+func setSharedToken(ctx context.Context, c *adminclient.Client, token string) error {
+	hash := meta.HashToken(token)
+	request := admin.JoinTokenRequest{Hash: hex.EncodeToString(hash[:])}
+	for deadline := time.Now().Add(quorumWait); ; {
+		err := adminclient.Command(ctx, c, "/v1/admin/join-token", request)
+		_, unreachable := errors.AsType[*url.Error](err)
+		code := chat.CodeOf(err)
+		temporary := code == chat.Unavailable || code == chat.Timeout
+		if !temporary || unreachable || time.Now().After(deadline) {
+			return err
+		}
+		if !mono.Sleep(ctx, quorumPause) {
+			return err
+		}
+	}
 }
 
 const joinTokensPath = "/v1/admin/join-tokens"
