@@ -1,7 +1,7 @@
 # Builds a development version from the working tree. The image has the same user, paths and settings as the release image, which
 # scripts/dist.sh builds. See docs/operations/docker-and-kubernetes.md.
 
-FROM --platform=$BUILDPLATFORM golang:1.26-bookworm AS build
+FROM --platform=$BUILDPLATFORM golang:1.27-bookworm AS build
 WORKDIR /rootfs
 RUN mkdir -p data tmp etc/ssl/certs usr/bin && chown 65532:65532 data && chmod 1777 tmp && \
     cp /etc/ssl/certs/ca-certificates.crt etc/ssl/certs && \

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Installs any missing test dependencies other than Go: browsers, packet filters for network
-# partitions, curl, nginx, Alertmanager, an S3 server (rclone), an SMTP server (Mailpit), Python, and Node.js
-# with the ws package. Prints details only on failure.
+# Installs any missing test dependencies other than Go, Node.js and Python: browsers, packet filters for network
+# partitions, curl, nginx, Alertmanager, an S3 server (rclone), an SMTP server (Mailpit) and Python packages.
+# Prints details only on failure.
 #
 #   scripts/install-test-deps.sh [extended]    `extended` adds what only `make check-extended` needs: QEMU, debootstrap and ejabberd
 set -uo pipefail
@@ -36,8 +36,6 @@ need nft nftables
 need iptables iptables
 need ip iproute2
 need unshare util-linux
-need node nodejs
-need npm npm
 need mkfs.ext4 e2fsprogs
 need fusermount3 fuse3
 need curl curl
@@ -48,7 +46,8 @@ if [[ ${1:-} == extended ]]; then
 	need qemu-system-x86_64 qemu-system-x86
 	need debootstrap debootstrap
 fi
-/usr/bin/python3 -c 'import websockets' 2>/dev/null || missing+=(python3-websockets) # for examples/python
+# The releases' own tests of their Python example use Debian's interpreter and packages.
+/usr/bin/python3 -c 'import websockets' 2>/dev/null || missing+=(python3-websockets)
 /usr/bin/python3 -c 'import mypy' 2>/dev/null || missing+=(python3-mypy)
 [[ -x /usr/sbin/nginx ]] || need nginx nginx-light
 
@@ -67,6 +66,13 @@ if ((${#missing[@]})); then
 		echo "install: cannot install these missing packages without root and apt: ${missing[*]}"
 		failed=1
 	fi
+fi
+
+# test/e2e/clients looks for this virtual environment.
+venv=${XDG_CACHE_HOME:-$HOME/.cache}/chatnode/python
+if ! { try python3 -m venv "$venv" && try "$venv/bin/python" -m pip install --quiet --requirement scripts/requirements.txt; }; then
+	echo "install: cannot install the Python packages, which needs python3 in the version that .python-version names"
+	failed=1
 fi
 
 # rclone can serve S3 since version 1.65. Debian 12 has 1.60, so fall back to conda-forge.

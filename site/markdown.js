@@ -4,7 +4,8 @@ import Slugger from "github-slugger";
 import hljs from "highlight.js";
 import MarkdownIt from "markdown-it";
 
-/** @typedef {ReturnType<MarkdownIt["parse"]>[number]} Token */
+/** @typedef {import("markdown-it").Token} Token */
+/** @typedef {{links?: Record<string, string>, diagrams: Record<string, string>}} PageData */
 /** @typedef {{level: number, id: string, text: string}} Heading */
 
 export const markdown = new MarkdownIt({
@@ -28,13 +29,14 @@ markdown.core.ruler.push("heading_ids", ({ tokens }) => {
 
 // Eleventy passes a page's data as the environment. Its links map each target in the source to a URL on the site.
 markdown.core.ruler.push("site_links", ({ tokens, env }) => {
-  for (const { token, attribute, target } of links(tokens)) token.attrSet(attribute, env.links?.[target] ?? target);
+  const page = /** @type {PageData} */ (env);
+  for (const { token, attribute, target } of links(tokens)) token.attrSet(attribute, page.links?.[target] ?? target);
 });
 
 // The page's data also has the HTML of each diagram.
 const renderCode = /** @type {NonNullable<typeof markdown.renderer.rules.fence>} */ (markdown.renderer.rules.fence);
 markdown.renderer.rules.fence = (tokens, i, options, env, renderer) =>
-  isDiagram(tokens[i]) ? env.diagrams[tokens[i].content] : renderCode(tokens, i, options, env, renderer);
+  isDiagram(tokens[i]) ? /** @type {PageData} */ (env).diagrams[tokens[i].content] : renderCode(tokens, i, options, env, renderer);
 
 markdown.renderer.rules.heading_close = (tokens, i) =>
   `<a class="anchor" href="#${tokens[i - 2].attrGet("id")}" aria-label="Link to this section"></a></${tokens[i].tag}>\n`;

@@ -23,7 +23,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 105
     container:
-      image: golang:1.26-bookworm
+      image: golang:1.27-bookworm
       # The tests create network namespaces, cgroups, FUSE mounts and loop devices. New loop devices appear only in the host's /dev.
       options: --privileged --init --cgroupns=host --volume /dev:/dev
     steps:

@@ -17,7 +17,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 270
     container:
-      image: golang:1.26-bookworm
+      image: golang:1.27-bookworm
       # The tests create network namespaces, cgroups, FUSE mounts and loop devices. New loop devices appear only in the host's /dev.
       options: --privileged --init --cgroupns=host --volume /dev:/dev
     steps:
@@ -47,7 +47,7 @@ jobs:
       - uses: actions/checkout@v6
         with: {persist-credentials: false}
       - uses: actions/setup-go@v6
-        with: {go-version: "1.26", check-latest: true}
+        with: {go-version: "1.27", check-latest: true}
       # Each run gets new seeds, and a re-run repeats them.
       - run: make simulate SEEDS=100 FIRST=$((1000000 + GITHUB_RUN_NUMBER * 100))
         timeout-minutes: 120
@@ -65,7 +65,7 @@ jobs:
       - uses: actions/checkout@v6
         with: {persist-credentials: false}
       - uses: actions/setup-go@v6
-        with: {go-version: "1.26", check-latest: true}
+        with: {go-version: "1.27", check-latest: true}
       - run: make fuzz
         timeout-minutes: 150
       - if: failure()
@@ -82,7 +82,7 @@ jobs:
       - uses: actions/checkout@v6
         with: {persist-credentials: false}
       - uses: actions/setup-go@v6
-        with: {go-version: "1.26", check-latest: true}
+        with: {go-version: "1.27", check-latest: true}
       - run: make vulncheck
 
   compose:

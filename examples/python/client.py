@@ -15,11 +15,11 @@ import uuid
 from dataclasses import dataclass
 from typing import Any
 
-from websockets.client import WebSocketClientProtocol, connect
+from websockets.asyncio.client import ClientConnection, connect
 from websockets.exceptions import WebSocketException
 from websockets.typing import Subprotocol
 
-Frame = dict[str, Any]
+type Frame = dict[str, Any]
 
 # The codes that docs/reference/errors.md marks as not retryable.
 PERMANENT = set(
@@ -53,7 +53,7 @@ def log(text: str) -> None:
 class Connection:
     """One WebSocket connection. It matches responses to requests, and estimates the server's time."""
 
-    def __init__(self, socket: WebSocketClientProtocol) -> None:
+    def __init__(self, socket: ClientConnection) -> None:
         self.socket = socket
         self.ref = 0
         self.pending: dict[int, asyncio.Future[Frame]] = {}

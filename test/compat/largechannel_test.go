@@ -50,7 +50,7 @@ func TestOldClientsInLargeChannel(t *testing.T) {
 		run("town 104 0\n", verify, n.URL(), token, "town")
 		if old.level >= fsm.Level4 {
 			require.Program(t, "node")
-			run("10101 105\n", "node", "--experimental-websocket", "testdata/largechannel.mjs", filepath.Join(old.tree, "client/ts/dist/index.js"), n.URL(), token)
+			run("10101 105\n", "node", "testdata/largechannel.mjs", filepath.Join(old.tree, "client/ts/dist/index.js"), n.URL(), token)
 		}
 	})
 }

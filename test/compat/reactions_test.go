@@ -30,7 +30,7 @@ func TestOldClientsWithSeveralReactions(t *testing.T) {
 		}
 		require.Program(t, "node")
 		reactBeside(t, old, program(t, old, "reactions"))
-		reactBeside(t, old, "node", "--experimental-websocket", "testdata/reactions.mjs", filepath.Join(old.tree, "client/ts/dist/index.js"))
+		reactBeside(t, old, "node", "testdata/reactions.mjs", filepath.Join(old.tree, "client/ts/dist/index.js"))
 	})
 }
 

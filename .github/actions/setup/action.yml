@@ -14,7 +14,10 @@ runs:
       shell: bash
     - uses: actions/setup-node@v6
       with:
-        node-version: 20 # the oldest version that the SDK supports
+        node-version: 26
+    - uses: actions/setup-python@v6
+      with:
+        python-version-file: .python-version
     - uses: mamba-org/setup-micromamba@v2 # for rclone and Mailpit
       with:
         micromamba-binary-path: /usr/local/bin/micromamba

@@ -26,7 +26,7 @@ export interface Options<S extends Sealer = Sealer> {
   device?: string | null;
   /** Persists unsent messages and verified Merkle roots across restarts. By default they are kept only in memory. */
   storage?: Storage;
-  /** The WebSocket class. In Node.js 20, which has no global WebSocket, pass the class from the `ws` package. */
+  /** The WebSocket class to use instead of the global one, such as that of the `ws` package. */
   WebSocket?: SocketClass;
   /** The request timeout in milliseconds. The default is 60,000. */
   requestWithin?: number;

@@ -25,10 +25,11 @@ import (
 
 const pythonExample = "../../../examples/python/client.py"
 
-// python returns an interpreter that has the module. Debian's packages serve only the system's interpreter, which may not be on the PATH.
+// python returns an interpreter that has the module. It prefers the virtual environment from scripts/install-test-deps.sh.
 func python(t *testing.T, module string) string {
 	t.Helper()
-	for _, name := range []string{"/usr/bin/python3", "python3"} {
+	installed := filepath.Join(must(os.UserCacheDir())(t), "chatnode/python/bin/python")
+	for _, name := range []string{installed, "python3"} {
 		if exec.CommandContext(t.Context(), name, "-c", "import "+module).Run() == nil {
 			return name
 		}

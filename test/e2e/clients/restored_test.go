@@ -110,7 +110,7 @@ func TestClientsAfterARestore(t *testing.T) {
 	begin("late")
 	must(ann.Send(ctx, client.Message{Conv: "tea", Text: "lost of go"}))(t)
 
-	ts := runProgram(t, "node", "--experimental-websocket", must(filepath.Abs("testdata/restored.mjs"))(t),
+	ts := runProgram(t, "node", must(filepath.Abs("testdata/restored.mjs"))(t),
 		must(filepath.Abs("../../../client/ts/dist/index.js"))(t), n.URL(), token)
 	for _, line := range []string{"tea 4 lost of ts", "quiet 2 first", "late 2 first"} {
 		ts.prints(t, line)

@@ -117,7 +117,7 @@ func TestJavaScriptInGuides(t *testing.T) {
 	t.Setenv("TOKEN", cli("token", "ann"))
 	t.Setenv("CHATNODE_AUTH_SECRET", read(t, filepath.Join(dir, "data/auth.secret")))
 	t.Chdir(dir)
-	node := func(file string) *launch.Process { return start(t, "node", "--experimental-websocket", file) }
+	node := func(file string) *launch.Process { return start(t, "node", file) }
 	node("out/docs-guides-before-send-webhook-1.js") // the SDK retries messages until this endpoint listens
 	expect(t, node("out/client-ts-README-1.js"), "Is there tea?")
 	expect(t, node("out/docs-guides-timeline-1.js"), "ann Is there tea?")
