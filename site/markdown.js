@@ -72,7 +72,7 @@ export function links(tokens) {
     const attribute = token.type === "image" ? "src" : "href";
     const end = inline.findIndex((other, j) => j > i && other.type === "link_close");
     const text = token.type === "image" ? token.content : plainText(inline.slice(i, end));
-    return [{ token, attribute, target: token.attrGet(attribute) ?? "", text }];
+    return [{ token, attribute, target: String(token.attrGet(attribute) ?? ""), text }];
   });
 }
 
@@ -82,7 +82,7 @@ export function links(tokens) {
  */
 export function headings(tokens) {
   return tokens.flatMap((token, i) =>
-    token.type === "heading_open" ? [{ level: token.markup.length, id: token.attrGet("id") ?? "", text: plainText(tokens[i + 1].children ?? []) }] : [],
+    token.type === "heading_open" ? [{ level: token.markup.length, id: String(token.attrGet("id") ?? ""), text: plainText(tokens[i + 1].children ?? []) }] : [],
   );
 }
 
