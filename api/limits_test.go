@@ -165,6 +165,7 @@ func (s *Server) open(readTimeout time.Duration) (client net.Conn, closeAll func
 		_ = client.Close() // it may be closed already
 		_ = h.Close()      // it ends with ErrServerClosed
 		<-served
+		<-time.After(time.Second) // net/http lingers before it closes a connection with an unread body
 	}
 }
 

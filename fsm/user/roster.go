@@ -100,7 +100,7 @@ func IDTerm(id chat.ClientID) string { return "\x00i" + string(id[:]) }
 func KeyTerm(key string) string { return "\x00k" + key }
 
 // EmailTerm returns the search term that finds the records of the SCIM-provisioned users who have an email address.
-func EmailTerm(address string) string { return "e" + strings.ToLower(address) }
+func EmailTerm(address string) string { return "e" + lowerForKey(address) }
 
 func userTerm(u chat.UserID) string { return "\x00u" + string(u) }
 

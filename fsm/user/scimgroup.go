@@ -5,7 +5,6 @@ import (
 	"crypto/sha256"
 	"math"
 	"slices"
-	"strings"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
@@ -119,7 +118,7 @@ func (r *GroupChange) Walk(f *fsm.Codec) {
 func (ro roster) groupKey(id chat.ClientID) []byte { return ro.key(rosterGroup, id[:]...) }
 
 func (ro roster) groupNameKey(name string) []byte {
-	sum := sha256.Sum256([]byte(strings.ToLower(name)))
+	sum := sha256.Sum256([]byte(lowerForKey(name)))
 	return ro.key(rosterGroupName, sum[:16]...)
 }
 

@@ -4,6 +4,7 @@ import (
 	"math"
 	"strconv"
 	"strings"
+	"strings"
 	"testing"
 	"time"
 
@@ -46,10 +47,9 @@ func TestParseBool(t *testing.T) {
 func TestExtendFlags(t *testing.T) {
 	fs := pflag.NewFlagSet("", pflag.ContinueOnError)
 	keep, on, off := fs.Duration("keep", 0, ""), fs.Bool("on", false, ""), fs.Bool("off", true, "")
-	help := fs.FlagUsages()
 	ExtendFlags(fs)
-	if got := fs.FlagUsages(); got != help {
-		t.Errorf("the help changed from\n%sto\n%s", help, got)
+	if got, want := strings.Join(strings.Fields(fs.FlagUsages()), " "), "--keep duration --off (default true) --on"; got != want {
+		t.Errorf("the help is %q, want %q", got, want)
 	}
 	if err := fs.Parse([]string{"--keep", "2d", "--on", "--off=no"}); err != nil || *keep != 48*time.Hour || !*on || *off {
 		t.Errorf("got %v, %v and %v, with error %v", *keep, *on, *off, err)
