@@ -4,7 +4,6 @@ import (
 	"math"
 	"strconv"
 	"strings"
-	"strings"
 	"testing"
 	"time"
 
