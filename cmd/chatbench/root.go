@@ -99,7 +99,8 @@ chatbench report turns those lines into a page. --text prints readable output in
 		a.datasetCommand(), a.scaleCommand(),
 		a.filesCommand(), a.measureCommand(), a.reportCommand(), chaosCommand(a.stdout, a.stderr), a.planCommand(), a.calibrateCommand(), a.compareCommand(),
 	)
-	for _, cmd := range root.Commands() {
+	for _, cmd := range append(root.Commands(), root) {
+		cmd.InitDefaultHelpFlag()
 		units.ExtendFlags(cmd.Flags())
 	}
 	return root

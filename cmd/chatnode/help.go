@@ -9,6 +9,7 @@ import (
 
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/server"
+	"github.com/chatnode/chatnode/internal/units"
 )
 
 // setHelp makes the help show only current spellings, and fits that of root on one screen.
@@ -17,6 +18,7 @@ func setHelp(root *cobra.Command) {
 	root.SetHelpFunc(func(cmd *cobra.Command, args []string) {
 		cmd = current(cmd)
 		cmd.InitDefaultHelpFlag()
+		units.ExtendFlags(cmd.Flags()) // so that cobra's own flag is listed like the others
 		if flags := server.TopicHelp(cmd, cmd.Flags().Arg(0)); flags != "" {
 			fmt.Fprint(cmd.OutOrStdout(), flags)
 			return

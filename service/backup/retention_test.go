@@ -38,7 +38,9 @@ func (b *lockedBucket) intercept(w http.ResponseWriter, r *http.Request) (respon
 		return true
 	case r.Method == http.MethodPut:
 		b.until[r.URL.Path] = b.now.AddDate(0, 0, 30)
-	case r.Method == http.MethodHead && b.denied != http.MethodGet:
+	case r.Method == http.MethodHead && b.denied == http.MethodGet:
+		w.Header().Set("X-Amz-Version-Id", "1") // Object Lock requires versioning
+	case r.Method == http.MethodHead:
 		w.Header().Set("X-Amz-Object-Lock-Mode", "COMPLIANCE")
 		w.Header().Set("X-Amz-Object-Lock-Retain-Until-Date", b.until[r.URL.Path].Format(time.RFC3339))
 	}
