@@ -282,7 +282,7 @@ const removals = `
 const groups = `
 	op GET admin/debug?part=settings.json
 	backup = op GET admin/backup
-	op GET admin/backup?position=1
+	op GET admin/backup?position=true
 	op GET admin/backup/1
 	op POST admin/backup/1 {"avoid":"n9"}
 	op GET admin/backup/log/1?after=0&term=0&bytes=1000

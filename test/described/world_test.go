@@ -108,7 +108,10 @@ func (w *world) run(script string, headers ...string) {
 		if path[0] != '/' {
 			path = "/v1/" + path
 		}
-		header := http.Header{"Content-Type": {"application/json"}, "Idempotency-Key": {uuid.NewString()}}
+		header := http.Header{"Idempotency-Key": {uuid.NewString()}}
+		if body != "" {
+			header.Set("Content-Type", "application/json")
+		}
 		if caller != "-" {
 			header.Set("Authorization", "Bearer "+w.get(caller+".token"))
 		}
