@@ -30,6 +30,7 @@ linters:
     - wastedassign
   settings:
     funlen: {lines: 90, statements: -1, ignore-comments: true}
+    modernize: {disable: [embedlit]} # a literal may name its embedded struct; omitting that is a matter of taste
     nolintlint: {require-explanation: true, require-specific: true}
     sloglint: {static-msg: true, no-global: all, key-naming-case: snake}
     errcheck:
@@ -72,6 +73,8 @@ linters:
       - {path-except: '^(fsm|wire|merkle|chat|shard/[^/]+\.go)', text: 'time\.', linters: [forbidigo]}
       # Old members of a cluster still fill the fields that new ones call deprecated.
       - {path: '^shard/raftgroup/', text: 'SA1019.*hashicorp/raft', linters: [staticcheck]}
+      # Operators have X25519 keys, and Debian's age-keygen creates no others.
+      - {text: 'SA1019: filippo\.io/age\.(ParseRecipients|GenerateX25519Identity) ', linters: [staticcheck]}
       - {path: '_test\.go$', linters: [funlen, errcheck, forbidigo, unparam, bodyclose]}
       - {path: '^test/', linters: [errcheck, forbidigo, unparam]}
       - {path: '^test/compat/', source: '(eachRelease|extendedReleases)\(t, func', linters: [thelper]} # subtests, not helpers

@@ -75,9 +75,9 @@ func exports(s *scene) {
 
 // resummed gives a changed file the checksum that fits it.
 func resummed(file string) string {
-	end := strings.LastIndex(file, `{"type":"end"`)
-	sum := strings.LastIndex(file, `"sha256":"`)
-	return fmt.Sprintf("%s\"sha256\":\"%x\"}\n", file[:sum], sha256.Sum256([]byte(file[:end])))
+	summed, _, _ := strings.CutLast(file, `{"type":"end"`)
+	beforeSum, _, _ := strings.CutLast(file, `"sha256":"`)
+	return fmt.Sprintf("%s\"sha256\":\"%x\"}\n", beforeSum, sha256.Sum256([]byte(summed)))
 }
 
 func falseReport(s *scene) {

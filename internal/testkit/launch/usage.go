@@ -105,11 +105,8 @@ func WithDescendants(pids []int) []int {
 // parseStat reads the CPU time of a process and of its ended children (fields 14 to 17), and its resident pages (field 24), from
 // /proc/PID/stat. It counts the fields from the end of the name, which may contain spaces and parentheses.
 func parseStat(b []byte) (cpu time.Duration, rss int64) {
-	i := bytes.LastIndexByte(b, ')')
-	if i < 0 {
-		return 0, 0
-	}
-	f := bytes.Fields(b[i+1:])
+	_, afterName, _ := bytes.CutLast(b, []byte(")"))
+	f := bytes.Fields(afterName)
 	if len(f) < 22 {
 		return 0, 0
 	}

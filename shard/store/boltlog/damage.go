@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"runtime/debug"
 
-	"go.etcd.io/bbolt"
+	bolterrors "go.etcd.io/bbolt/errors"
 
 	"github.com/chatnode/chatnode/shard/store"
 )
@@ -22,7 +22,7 @@ func guard(path string, fn func() error) (err error) {
 		}
 	}()
 	err = fn()
-	if errors.Is(err, bbolt.ErrInvalid) || errors.Is(err, bbolt.ErrChecksum) || errors.Is(err, bbolt.ErrVersionMismatch) {
+	if errors.Is(err, bolterrors.ErrInvalid) || errors.Is(err, bolterrors.ErrChecksum) || errors.Is(err, bolterrors.ErrVersionMismatch) {
 		return store.Corrupt(path, err)
 	}
 	return err

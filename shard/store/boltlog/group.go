@@ -19,6 +19,7 @@ import (
 	"github.com/hashicorp/raft"
 	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 	"go.etcd.io/bbolt"
+	bolterrors "go.etcd.io/bbolt/errors"
 
 	"github.com/chatnode/chatnode/internal/disk"
 	"github.com/chatnode/chatnode/internal/mono"
@@ -263,7 +264,7 @@ func (g *group) Entry(index uint64, into *store.LogEntry) error {
 	switch err := guard(g.path, func() error { return db.GetLog(index, &l) }); {
 	case errors.Is(err, raft.ErrLogNotFound):
 		return g.missing(db, index)
-	case errors.Is(err, bbolt.ErrDatabaseNotOpen), errors.Is(err, store.ErrCorrupt):
+	case errors.Is(err, bolterrors.ErrDatabaseNotOpen), errors.Is(err, store.ErrCorrupt):
 		return err
 	case err != nil: // the entry cannot be decoded
 		return store.Corrupt(g.path, err)

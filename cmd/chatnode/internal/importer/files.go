@@ -143,7 +143,7 @@ func (s *sender) transfer(ctx context.Context, f *source.File, id chat.ClientID,
 		}
 		defer d.Close()
 		size = d.Size()
-		open = func() (io.ReadCloser, error) { //nolint:unparam // it has the type of source.Content.Open
+		open = func() (io.ReadCloser, error) {
 			return io.NopCloser(io.NewSectionReader(d, 0, size)), nil
 		}
 	}
