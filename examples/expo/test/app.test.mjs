@@ -162,6 +162,9 @@ async function openNotifications({ phone, until, press, see, shows }, user, bob)
   notifications.present("shop", { order: 7 });
   notifications.tap({ ...data, thread: String(seq) }, false);
   phone.launch();
+  // Expo's default handler shows every notification. Before SDK 58 there is none, and the provider adds its own.
+  const hasDefaultHandler = !phone.bare;
+  if (!hasDefaultHandler) phone.moduleWith("NotificationTimeoutError").setNotificationHandler(null);
   await see("Or lemon?");
   await back();
   await until("the conversation", () => shows("Grüner Tee") && !shows("Or lemon?"));
@@ -170,7 +173,7 @@ async function openNotifications({ phone, until, press, see, shows }, user, bob)
   await until("the badge", () => phone.os === "android" || notifications.badge > 0);
   assert.deepEqual([notifications.lastResponse, notifications.presented.size], [null, 2]);
 
-  assert.deepEqual([await notifications.arrive(data), await notifications.arrive({ ...data, user: "the-previous-user" })], [true, false]);
+  assert.deepEqual([await notifications.arrive(data), await notifications.arrive({ ...data, user: "the-previous-user" })], [true, hasDefaultHandler]);
   notifications.tap({ ...data, user: "the-previous-user" });
   assert.ok(notifications.lastResponse, "another user's notification was opened");
   notifications.tap(data);

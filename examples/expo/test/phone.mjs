@@ -14,7 +14,7 @@ function inert(module = {}) {
 }
 
 // Optional modules that this phone lacks.
-const absent = /^(NativePerformanceCxx|PlatformLocalStorage|RNC_AsyncSQLiteDBStorage|NativeUnimoduleProxy|UIManager|EXDevLauncher|ExpoGo|ExpoUpdates)$/;
+const absent = /^(PlatformLocalStorage|RNC_AsyncSQLiteDBStorage|NativeUnimoduleProxy|UIManager|EXDevLauncher|ExpoGo|ExpoUpdates)$/;
 const replacedByExpo = ["fetch", "URL", "URLSearchParams"];
 
 export class Phone {
@@ -122,11 +122,12 @@ export class Phone {
     const call = (work) => (...args) => later(() => args.at(-1)(null, work(args[0])), 0);
     return {
       DeviceInfo: constants({ Dimensions: { window, screen: window } }),
-      PlatformConstants: constants({ reactNativeVersion: { major: 0, minor: 86, patch: 3 }, Version: 36, osVersion: "26.0" }),
+      PlatformConstants: constants({ reactNativeVersion: { major: 0, minor: 88, patch: 2 }, Version: 36, osVersion: "26.0" }),
       SourceCode: constants({ scriptURL: "file:///bundle.js" }),
       AppState: constants({ initialAppState: "active" }),
       RNCSafeAreaContext: constants({ initialWindowMetrics: safeArea }),
       NativeMicrotasksCxx: { queueMicrotask },
+      NativePerformanceCxx: { now: () => performance.now(), timeOrigin: () => performance.timeOrigin },
       ExceptionsManager: { reportException: ({ message }) => this.errors.push(message) },
       RNCNetInfo: { getCurrentState: async () => this.netInfo() },
       RNCAsyncStorage: {

@@ -32,7 +32,7 @@ function destinationOf(client, { request }) {
     return user === client.user && typeof conv === "string" && conv ? { conv, seq: Number(seq) || 0, root: Number(thread) || 0 } : undefined;
 }
 const presenting = /* @__PURE__ */ new Set();
-/** Expo shows nothing while the app is open unless it has a handler. There can be only one, so the app's own takes precedence. */
+/** Before SDK 58, Expo shows nothing while the app is open unless it has a handler. There can be only one, so the app's own takes precedence. */
 function presentInForeground(client) {
     const { expo } = globalThis;
     if (expo?.modules?.["ExpoNotificationsHandlerModule"]?.listenerCount?.("onHandleNotification") === 0) {

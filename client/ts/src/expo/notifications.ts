@@ -54,7 +54,7 @@ function destinationOf(client: Client, { request }: Notifications.Notification):
 
 const presenting = /* @__PURE__ */ new Set<Client>();
 
-/** Expo shows nothing while the app is open unless it has a handler. There can be only one, so the app's own takes precedence. */
+/** Before SDK 58, Expo shows nothing while the app is open unless it has a handler. There can be only one, so the app's own takes precedence. */
 function presentInForeground(client: Client): () => void {
   const { expo } = globalThis as { expo?: { modules?: Record<string, { listenerCount?(event: string): number } | undefined> } };
   if (expo?.modules?.["ExpoNotificationsHandlerModule"]?.listenerCount?.("onHandleNotification") === 0) {
