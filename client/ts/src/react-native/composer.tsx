@@ -1,4 +1,4 @@
-import { useEffect, useRef, useState, type ReactElement, type ReactNode } from "react";
+import { useEffect, useRef, useState, type ComponentRef, type ReactElement, type ReactNode } from "react";
 import { Platform, ScrollView, StyleSheet, TextInput, View } from "react-native";
 import type { FileSource } from "../blob.js";
 import type { FileUpload } from "../media/file-upload.js";
@@ -41,7 +41,7 @@ export function Composer({ conv, root = 0 }: ComposerProps): ReactElement {
   const { text, editing, quote, suggestions, charactersLeft, slowMs } = composer;
   const { NewPoll: PollForm = NewPoll } = useComponents();
   const [asking, setAsking] = useState(false);
-  const field = useRef<TextInput>(null);
+  const field = useRef<ComponentRef<typeof TextInput>>(null);
   const target = (editing ?? quote)?.seq;
   useEffect(() => {
     const timer = target && setTimeout(() => field.current?.focus()); // after the menu has closed and returned the focus

@@ -1,5 +1,5 @@
 // The containers that keep their content clear of the notch, the system bars and the keyboard.
-import { createContext, useContext, useEffect, useLayoutEffect, useRef, useState, type ReactElement, type ReactNode } from "react";
+import { createContext, useContext, useEffect, useLayoutEffect, useRef, useState, type ComponentRef, type ReactElement, type ReactNode } from "react";
 import { Keyboard, KeyboardAvoidingView, Modal, Platform, Pressable, StyleSheet, View } from "react-native";
 import { initialWindowMetrics, SafeAreaProvider, SafeAreaView, useSafeAreaFrame } from "react-native-safe-area-context";
 import { useFormat } from "../react/settings.js";
@@ -34,7 +34,7 @@ export function ChatScreen({ focused = true, children }: ChatScreenProps): React
 function Inset({ color, children }: { color?: string; children: ReactNode }): ReactElement {
   const [{ background }, direction, { y }] = [useColors(), useDirection(), useSafeAreaFrame()];
   // The keyboard's position refers to the window. On iOS, the frame refers to the nearest view controller, which a native header can push down.
-  const origin = useRef<View>(null);
+  const origin = useRef<ComponentRef<typeof View>>(null);
   const [top, setTop] = useState(0);
   const measure = () => origin.current?.measureInWindow((_, measured) => setTop(measured || 0));
   return (

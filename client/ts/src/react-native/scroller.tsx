@@ -1,6 +1,6 @@
 // The scroll view of a message list. FlatList can neither jump to a row of unknown height nor tell reliably which rows are on the screen,
 // so this renders all rows of a limited range, and derives their positions from their heights.
-import { Component, createRef, type ReactElement } from "react";
+import { Component, createRef, type ComponentRef, type ReactElement } from "react";
 import { Platform, ScrollView, StyleSheet, View, type NativeScrollEvent } from "react-native";
 import type { Position } from "../react/use-row-window.js";
 import type { TimelineRow } from "../react/use-rows.js";
@@ -25,7 +25,7 @@ interface Props {
 
 /** Stays at the newest message until the user scrolls away, and otherwise keeps the visible rows in place. */
 export class Scroller extends Component<Props> {
-  readonly #view = createRef<ScrollView>();
+  readonly #view = createRef<ComponentRef<typeof ScrollView>>();
   readonly #heights = new Map<string, number>();
   #viewport = 0;
   #offset = 0;
