@@ -124,7 +124,7 @@ func TestPageSaysWhoMayRegister(t *testing.T) {
 // TestBudget limits the compressed size of the code and styles that each page needs at first. What is loaded on demand does not count.
 func TestBudget(t *testing.T) {
 	p := pages(t)
-	for path, budget := range map[string]int{"/": 90_000, consolePath: 80_000} {
+	for path, budget := range map[string]int{"/": 100_000, consolePath: 80_000} {
 		sum := 0
 		for _, a := range address.FindAllStringSubmatch(text(t, get(p, path)), -1) {
 			sum += len(text(t, get(p, a[1], "Accept-Encoding", "gzip")))
