@@ -10,6 +10,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
+	"github.com/chatnode/chatnode/internal/attention"
 	"github.com/chatnode/chatnode/shard"
 )
 
@@ -97,7 +98,7 @@ func compareBadge(t *testing.T, name string, store fsm.Reader) (counted, recount
 	}
 	for groups := range chat.NotifyNone + 1 {
 		for _, nowMS := range [...]int64{mutedUntilMS - 1, mutedUntilMS} {
-			p := rule{groups, nowMS}
+			p := rule{attention.Rule{Groups: groups, NowMS: nowMS}}
 			switch got, want := p.badgeOf(&e.Summary), p.wanted(&list.Rows[0]); {
 			case e.RecountMS != 0 && e.RecountMS <= nowMS:
 				recounted++

@@ -10,6 +10,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/fsm/listindex"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/attention"
 	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/shard"
 )
@@ -36,41 +37,33 @@ func (s *state) readPreferences(r fsm.Reader, g shard.GroupID, u chat.UserID, cl
 	return err
 }
 
-// rule decides which unread messages count for a user at one moment.
-type rule struct {
-	groups chat.Notify // the default preference for group conversations
-	nowMS  int64
+// rule applies [attention.Rule] to the rows of a conversation list.
+type rule struct{ attention.Rule }
+
+func (s *state) rule() rule {
+	return rule{attention.Rule{Groups: s.groups, NowMS: s.clock.Now().UnixMilli()}}
 }
 
-func (s *state) rule() rule { return rule{s.groups, s.clock.Now().UnixMilli()} }
-
-// choice returns the user's notification preference for a conversation, ignoring whether it is muted.
-func (p rule) choice(r *reads.FeedRow) chat.Notify {
+func attentionOf(r *reads.FeedRow) attention.Row {
 	kind := chat.Group
 	if r.Card != nil {
 		kind = r.Card.Kind
 	}
-	return r.Notify.In(kind, p.groups)
+	return attention.Row{
+		Kind: kind, Notify: r.Notify, MutedUntilMS: r.MutedUntilMS, Dismissed: r.Role == chat.NoRole || r.Flags&rows.Hidden != 0,
+		Head: r.Head, Read: r.Read, Unread: r.Unread(), Mentions: uint64(r.Mentions), Threads: uint64(r.Threads), Answer: r.Answer, Here: r.Here,
+	}
 }
 
-// wanted returns how many of a conversation's unread messages may trigger a notification for the user. A thread counts once. The web client
-// counts in the same way.
-func (p rule) wanted(r *reads.FeedRow) uint64 {
-	if r.Role == chat.NoRole || r.Flags&rows.Hidden != 0 || r.MutedUntilMS > p.nowMS {
-		return 0
-	}
-	switch p.choice(r) {
-	case chat.NotifyAll:
-		return r.Unread() + uint64(r.Threads)
-	case chat.NotifyMentions:
-		return max(uint64(r.Mentions+r.Threads), min(uint64(r.Answer), 1))
-	}
-	return 0
-}
+// choice returns the user's notification preference for a conversation, ignoring whether it is muted.
+func (p rule) choice(r *reads.FeedRow) chat.Notify { return p.Preference(attentionOf(r)) }
+
+// wanted returns how many of a conversation's unread messages may trigger a notification for the user.
+func (p rule) wanted(r *reads.FeedRow) uint64 { return p.Badge(attentionOf(r)) }
 
 // badgeOf returns the sum of [rule.wanted] for the dormant conversations of a list index entry, before its RecountMS.
 func (p rule) badgeOf(s *listindex.Summary) uint64 {
-	if chat.NotifyDefault.In(chat.Group, p.groups) == chat.NotifyAll {
+	if chat.NotifyDefault.In(chat.Group, p.Groups) == chat.NotifyAll {
 		return s.Badge + s.GroupBadge
 	}
 	return s.Badge
@@ -104,9 +97,5 @@ func (s *state) badge(f *feed) uint64 {
 
 // isUnread reports whether a displayed notification still refers to unread messages.
 func (s *state) isUnread(r *reads.FeedRow, old shown) bool {
-	if old.inThread {
-		return r.Threads > 0 && r.Answer >= old.seq
-	}
-	addressed := s.rule().choice(r) == chat.NotifyAll || r.Mentions > 0 || r.Answer != 0
-	return r.Role != chat.NoRole && r.Read < old.seq && r.Unread() > 0 && addressed
+	return s.rule().Outstanding(attentionOf(r), old.seq, old.inThread)
 }

@@ -37,8 +37,8 @@ type summaryQuery struct {
 func (q *summaryQuery) walk(c *flat.Codec) {
 	flat.Str8(c, &q.user)
 	flat.Str8s(c, &q.convs, summaryConvsMax)
-	flat.Byte(c, &q.groups)
-	flat.Uint(c, &q.nowMS)
+	flat.Byte(c, &q.Groups)
+	flat.Uint(c, &q.NowMS)
 	c.Flags(&q.recent)
 	flat.Uint(c, &q.sinceMS)
 }
@@ -119,7 +119,7 @@ func readSummary(ctx context.Context, r Reader, q summaryQuery) (feed, error) {
 // groupsIn returns the Raft groups to ask, in ascending order.
 func (q *summaryQuery) groupsIn(m *shard.Map, at *router.Located) []shard.GroupID {
 	groups := at.Groups(func(e *listindex.Entry) bool {
-		return e.RecountMS != 0 && e.RecountMS <= q.nowMS || q.recent && e.NewestMS >= q.sinceMS && q.badgeOf(&e.Summary) > 0
+		return e.RecountMS != 0 && e.RecountMS <= q.NowMS || q.recent && e.NewestMS >= q.sinceMS && q.badgeOf(&e.Summary) > 0
 	})
 	for _, id := range q.convs {
 		groups = append(groups, m.GroupOfKey(string(id)))

@@ -10,6 +10,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
+	"github.com/chatnode/chatnode/internal/attention"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -75,6 +76,13 @@ func Unread(r *wire.FeedRow) uint64 {
 	return r.Unread + r.Threads
 }
 
+// isSilent reports whether the preference that the user has chosen for a conversation excludes all of its unread messages.
+func isSilent(r *wire.FeedRow) bool {
+	var rule attention.Rule
+	row := attention.Row{Notify: r.Notify, Mentions: r.Mentions, Threads: r.Threads, Answer: r.Answer}
+	return rule.Preference(row) != chat.NotifyAll && rule.Badge(row) == 0
+}
+
 // feed applies updates from the server to the conversation list.
 func (m *model) feed(rows []wire.FeedRow) {
 	for i := range rows {
@@ -104,7 +112,7 @@ func (m *model) feed(rows []wire.FeedRow) {
 		m.list.put(row{
 			conv: r.Conv, version: r.Version, title: m.titles[r.Conv], unread: unread, marked: r.MarkedUnread, at: time.UnixMilli(r.TimeMS),
 			pinned: r.Pinned, mutedUntilMS: r.MutedUntilMS,
-			threads: r.Threads > 0, silent: r.Notify == chat.NotifyNone || r.Notify == chat.NotifyMentions && r.Mentions == 0 && r.Answer == 0,
+			threads: r.Threads > 0, silent: isSilent(r),
 		})
 	}
 }

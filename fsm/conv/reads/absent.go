@@ -6,6 +6,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/internal/attention"
 )
 
 // Absent finds the members of one conversation who have unread messages that may need a push notification. It is valid as long as
@@ -70,7 +71,8 @@ func (n *Absent) among(users []chat.UserID, nowMS int64, find func(chat.UserID, 
 		if err != nil {
 			return nil, err
 		}
-		if !ok || k.Role == chat.NoRole || k.MutedUntil > nowMS || k.Notify == chat.NotifyNone {
+		row := attention.Row{Kind: n.in.row.Kind, Notify: k.Notify, MutedUntilMS: k.MutedUntil, Dismissed: k.Role == chat.NoRole}
+		if !ok || (attention.Rule{NowMS: nowMS}).Silenced(row) {
 			continue
 		}
 		one, err := find(u, &k)

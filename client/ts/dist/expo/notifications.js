@@ -1,7 +1,7 @@
 import * as Notifications from "expo-notifications";
 import { useEffect, useRef } from "react";
 import { Platform } from "react-native";
-import { badgeOf } from "../notify.js";
+import { badgeOf, isOutstanding } from "../notify.js";
 import { deviceLocale } from "../react-native/device.js";
 import { useChat } from "../react/provider.js";
 import { useFormat } from "../react/settings.js";
@@ -83,7 +83,7 @@ function followBadge(client) {
     };
     const isRead = ({ conv, seq, root }, reminder) => {
         const row = inbox.getSnapshot().rows.find((one) => one.conv === conv);
-        return !reminder && (!row || (root ? !row.threads : row.read >= seq));
+        return !reminder && (!row || !isOutstanding(row, { seq, thread: root }, groups));
     };
     const update = () => {
         const { status, rows } = inbox.getSnapshot();

@@ -3,7 +3,7 @@ import { useEffect, useRef } from "react";
 import { Platform } from "react-native";
 import type { Client } from "../client.js";
 import type { PushToken } from "../native/push.js";
-import { badgeOf } from "../notify.js";
+import { badgeOf, isOutstanding } from "../notify.js";
 import type { Notify } from "../protocol.js";
 import { deviceLocale, type Destination } from "../react-native/device.js";
 import { useChat } from "../react/provider.js";
@@ -104,7 +104,7 @@ function followBadge(client: Client): () => void {
   };
   const isRead = ({ conv, seq, root }: Required<Destination>, reminder: boolean) => {
     const row = inbox.getSnapshot().rows.find((one) => one.conv === conv);
-    return !reminder && (!row || (root ? !row.threads : row.read >= seq));
+    return !reminder && (!row || !isOutstanding(row, { seq, thread: root }, groups));
   };
   const update = () => {
     const { status, rows } = inbox.getSnapshot();
