@@ -56,6 +56,10 @@ type Message struct {
 	// conversations.
 	Poll *chat.NewPoll
 
+	// KeepUnread leaves the messages and replies unread that the sender has not read. By default, sending marks them as read. It requires the
+	// server feature "keep_unread".
+	KeepUnread bool
+
 	// ID is the idempotency key. Messages with the same ID are stored only once, even if different processes
 	// send them. If ID is zero, the client generates one. See [NewID].
 	ID    chat.ClientID

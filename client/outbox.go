@@ -277,7 +277,7 @@ func (l *convOutbox) request(r *wire.SendRequest) {
 		Target: o.msg.Target, Mentions: o.msg.Mentions, Attachments: o.msg.Attachments,
 		ThreadOnly: o.msg.ThreadOnly, Everyone: o.msg.Everyone,
 		Forward: o.msg.Forward, Preview: o.msg.Preview, Data: o.msg.Data, More: o.msg.More,
-		Buttons: o.msg.Buttons, Click: o.msg.Click, Poll: o.msg.Poll,
+		Buttons: o.msg.Buttons, Click: o.msg.Click, Poll: o.msg.Poll, KeepUnread: o.msg.KeepUnread,
 	}
 	if o.sealed != nil {
 		o.sealed.wrap(r)

@@ -210,7 +210,11 @@ var levelFeatures = map[Level][]FeatureArea{
 			"moving accounts to another identity provider",
 			"a password from `chatnode user reset` ends when the identity provider rejects its user",
 		}},
-		{"Conversations", []string{"[list rows](../guides/conversations.md#conversation-list) that contain a short message completely"}},
+		{"Conversations", []string{
+			"[list rows](../guides/conversations.md#conversation-list) that contain a short message completely",
+			"sending a message or adding a member [without marking anything as read](../reference/attention.md#writing-is-not-reading)",
+			"pressing a button without following its thread",
+		}},
 		{"Integrations", []string{"retries of messages whose [labels](../guides/before-send-webhook.md#buttons-and-polls) a webhook rewrites differently each time"}},
 		{"Operations", []string{"a [preferred zone](three-regions.md#choose-the-preferred-zone) for leaders"}},
 	},

@@ -95,8 +95,8 @@ type FeedSink interface {
 	// Marked tells that a member has read, was delivered to or mentioned, or has changed his settings.
 	// A number is 0 when nobody else is to know it.
 	Marked(index uint64, conv chat.ConvID, user chat.UserID, read, delivered chat.Seq)
-	// Delivered reports a receipt for the other members, if only a member's delivery position has changed. No client shows its own
-	// delivery position, so this is no reason to update the member's conversation list.
+	// Delivered reports a receipt for the other members, if the member's conversation list needs no update for it: only the delivery
+	// position has changed, which no client shows, or the member has sent a message.
 	Delivered(conv chat.ConvID, user chat.UserID, read, delivered chat.Seq)
 }
 

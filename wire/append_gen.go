@@ -189,6 +189,10 @@ func (v *SendRequest) appendFields(dst []byte) []byte {
 		dst = append(dst, `,"poll":`...)
 		dst = braces(appendNewPoll(dst, &*v.Poll), len(dst))
 	}
+	if v.KeepUnread {
+		dst = append(dst, `,"keep_unread":`...)
+		dst = strconv.AppendBool(dst, v.KeepUnread)
+	}
 	return dst
 }
 
@@ -203,6 +207,10 @@ func (v *MembersRequest) appendFields(dst []byte) []byte {
 		dst = append(braces(appendChange(dst, &items[0]), len(dst)), ',')
 	}
 	dst = closeList(dst)
+	if v.Unread {
+		dst = append(dst, `,"unread":`...)
+		dst = strconv.AppendBool(dst, v.Unread)
+	}
 	return dst
 }
 

@@ -1977,6 +1977,11 @@ func (d *Decoder) readRequest(o *members, req Request) {
 					d.readNewPoll(key, &*v.Poll)
 				}
 				continue
+			case "keep_unread":
+				if o.given(d, fKeepUnread) {
+					v.KeepUnread = d.bool(key)
+				}
+				continue
 			}
 			d.requestHeader(o, &v.Header)
 		}
@@ -1997,6 +2002,11 @@ func (d *Decoder) readRequest(o *members, req Request) {
 						i := grow(&v.Changes)
 						d.readChange(key, &v.Changes[i])
 					}
+				}
+				continue
+			case "unread":
+				if o.given(d, fUnread) {
+					v.Unread = d.bool(key)
 				}
 				continue
 			}
@@ -3096,6 +3106,15 @@ func (d *Decoder) readStray(o *members, h *Header) {
 			}
 		}
 		return
+	case "keep_unread":
+		if o.given(d, fKeepUnread) {
+			var v bool
+			v = d.bool(key)
+			if v {
+				h.stray.add(fKeepUnread)
+			}
+		}
+		return
 	case "kind":
 		if o.given(d, fKind) {
 			var v chat.Kind
@@ -3536,6 +3555,15 @@ func (d *Decoder) readStray(o *members, h *Header) {
 			v = string(d.string(key))
 			if v != "" {
 				h.stray.add(fTraceparent)
+			}
+		}
+		return
+	case "unread":
+		if o.given(d, fUnread) {
+			var v bool
+			v = d.bool(key)
+			if v {
+				h.stray.add(fUnread)
 			}
 		}
 		return

@@ -443,6 +443,7 @@ type SendRequest struct {
 	Buttons     []chat.Button // The choices that the message offers. Requires the feature buttons.
 	Click       string        // The value of a button of the message target. The text must be its label. Requires the feature buttons.
 	Poll        *chat.NewPoll // Makes the message a poll. Requires the feature polls.
+	KeepUnread  bool          // Set to true to leave the sender's unread messages and replies unread. Requires the feature keep_unread.
 }
 
 // Type implements [Request].
@@ -452,6 +453,7 @@ func (*SendRequest) Type() Type { return Send }
 type MembersRequest struct {
 	Header
 	Changes []chat.Change
+	Unread  bool // Set to true to let added members start with the history unread. Requires the feature keep_unread.
 }
 
 // Type implements [Request].
@@ -1124,6 +1126,7 @@ const (
 	fHits
 	fID
 	fInvite
+	fKeepUnread
 	fKind
 	fLabel
 	fLanguages

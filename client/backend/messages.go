@@ -37,7 +37,7 @@ func (c *Client) send(ctx context.Context, user chat.UserID, m *client.Message) 
 		Header: wire.Header{Conv: m.Conv, ID: m.ID}, To: m.To, After: m.After, Text: m.Text, ContentType: m.ContentType,
 		Target: m.Target, ThreadOnly: m.ThreadOnly, Mentions: m.Mentions, Everyone: m.Everyone,
 		Attachments: m.Attachments, Forward: m.Forward, Preview: m.Preview, Data: m.Data, More: m.More,
-		Buttons: m.Buttons, Click: m.Click, Poll: m.Poll,
+		Buttons: m.Buttons, Click: m.Click, Poll: m.Poll, KeepUnread: m.KeepUnread,
 	})
 	return reply.Ack, err
 }

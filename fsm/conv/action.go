@@ -28,6 +28,7 @@ type action struct {
 
 	unnamed   bool        // omit the client ID, because a later entry of the same command will carry it
 	successor chat.UserID // see [ChangeMembers.Successor]
+	unread    bool        // see [ChangeMembers.Unread]
 }
 
 // walkAction encodes or decodes the leading fields that are common to all commands that are applied as an [action].

@@ -29,8 +29,11 @@ type AppendView struct {
 	Groups   GroupMentions
 	Controls Controls
 
-	thread     chat.Seq // for a reply to a reply, the thread's first message; set while the command is applied
-	originalMS int64    // see [chat.Structure.OriginalTimeMS]; set by an import
+	KeepUnread bool
+
+	clicker    chat.UserID // for a reply to a click, the user who pressed the button; set while the command is applied
+	thread     chat.Seq    // for a reply to a reply, the thread's first message; set while the command is applied
+	originalMS int64       // see [chat.Structure.OriginalTimeMS]; set by an import
 }
 
 func (v *AppendView) ofLevel3() bool {
@@ -106,6 +109,8 @@ func readMessage(tag fsm.Tag, body []byte) (v AppendView, err error) {
 			if v.Controls, err = fsm.ReadFrom[Controls](f.Message()); err != nil || repeated || v.Controls.empty() {
 				f.Refuse()
 			}
+		case 22:
+			v.KeepUnread = f.Uint(1) == 1
 		default:
 			f.Refuse()
 		}
@@ -123,6 +128,8 @@ func readMessage(tag fsm.Tag, body []byte) (v AppendView, err error) {
 // level returns the feature level of a message that requires at least level 2.
 func (v *AppendView) level() fsm.Level {
 	switch {
+	case v.KeepUnread:
+		return fsm.Level9
 	case !v.Controls.empty():
 		return fsm.Level8
 	case !v.Groups.Empty():
@@ -173,7 +180,7 @@ func (v *AppendView) Command() Append {
 	return Append{
 		Target: v.Target, Mentions: mentions, Attachments: v.Attachments,
 		Forward: v.Forward, Preview: v.Preview, SourceGone: v.SourceGone, ThreadOnly: v.ThreadOnly, Everyone: v.Everyone,
-		Data: v.Data, More: v.More, Rewritten: v.Rewritten, Groups: v.Groups, Controls: v.Controls,
+		Data: v.Data, More: v.More, Rewritten: v.Rewritten, Groups: v.Groups, Controls: v.Controls, KeepUnread: v.KeepUnread,
 		Conv: chat.ConvID(v.Conv), Sender: chat.UserID(v.Sender), Device: chat.DeviceID(v.Device),
 		ClientID: v.ClientID, After: v.After,
 		ContentType: string(v.ContentType), Text: string(v.Text), Direct: chat.UserID(v.Direct),

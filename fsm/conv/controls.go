@@ -104,6 +104,10 @@ func pollOf(e *rows.View) *chat.PollRules {
 	return rows.StructureOf(e).Poll
 }
 
+func isClick(e *rows.View) bool {
+	return bytes.Contains(e.Title, []byte(`"click":`)) && rows.StructureOf(e).Click != ""
+}
+
 // vote applies the rules of a poll to an action on the reaction `text`, which is empty for the removal of the user's latest one. It returns
 // the reaction to remove instead of `replaced`, or a rejection.
 func (r *reacting) vote(text, replaced string) (string, fsm.Result, error) {

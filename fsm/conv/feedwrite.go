@@ -34,56 +34,6 @@ func (m *Machine) headChanged(h *hot) {
 	}
 }
 
-// readOwn updates the read state of the user who sent the latest message. Sending a message implies that the user has read
-// everything up to that message. A thread-only reply does not advance the sender's read position, and does not count as unread
-// in the conversation for anyone. A scheduled message leaves unread messages unread, because its sender is not there. One to the
-// sender alone is a reminder, and stays unread itself.
-func (m *Machine) readOwn(h *hot, v *AppendView) error {
-	if !m.hasFeeds() {
-		return nil
-	}
-	sender, threadOnly := v.Sender, v.ThreadOnly
-	if m.extending {
-		return m.uncountImported(h, sender)
-	}
-	switch outsider, err := m.writesAsOutsider(h, sender); {
-	case err != nil:
-		return err
-	case outsider && threadOnly:
-		return m.uncount(h, h.MsgNo)
-	case outsider:
-		return nil
-	}
-	k, user, err := m.mark(h, sender)
-	if err != nil {
-		return err
-	}
-	k.Flags |= rows.Wrote
-	k.Wrote = 0
-	if h.SlowMode() > 0 {
-		k.Wrote = m.reached(h)
-	}
-	m.markChanged(h, user, k)
-	if threadOnly {
-		return m.uncount(h, h.MsgNo)
-	}
-	if m.tx.Level >= fsm.Level6 && string(v.Device) == string(chat.ScheduledDevice) {
-		if m.tx.Level >= fsm.Level7 && rows.ScheduledToSelf(h.ID, user, v.Device) {
-			return nil
-		}
-		if latest, err := rows.LatestCounted(m.tx.W, &h.Prefix, h.MsgNo-1); err != nil || latest > k.ReadNo {
-			return err
-		}
-	}
-	if m.device != "" || string(v.Device) == string(chat.ScheduledDevice) { // sent in the member's name
-		m.skipTo(k, h.HeadInfo)
-	} else {
-		k.ReadTo(h.Seq, h.MsgNo)
-	}
-	k.Flags &^= rows.Mentioned
-	return (&follower{m, h, user, k}).readAlong(0)
-}
-
 // skipTo advances a read position without an action of the member. Below feature level 7, the others see that as a read receipt.
 func (m *Machine) skipTo(k *rows.Mark, to rows.HeadInfo) {
 	if m.tx.Level >= fsm.Level7 {
@@ -230,7 +180,9 @@ func (m *Machine) joinNew(h *hot, user chat.UserID, role chat.Role, read rows.He
 func (m *Machine) joinWith(h *hot, user chat.UserID, k rows.Mark, role chat.Role, read rows.HeadInfo) error {
 	k.Role, k.Left, k.Title = role, rows.HeadInfo{}, ""
 	m.skipTo(&k, read)
-	k.Flags &^= rows.Mentioned
+	if read.MsgNo == h.MsgNo {
+		k.Flags &^= rows.Mentioned
+	}
 	if err := (&follower{m, h, user, &k}).readAlong(read.Seq); err != nil {
 		return err
 	}
@@ -242,8 +194,34 @@ func (m *Machine) joinWith(h *hot, user chat.UserID, k rows.Mark, role chat.Role
 	return m.setMark(h, user, &k)
 }
 
+// startOfHistory returns the entry before the history that a new member may see without a gap.
+func (m *Machine) startOfHistory(h *hot, user chat.UserID) (rows.HeadInfo, error) {
+	member, _, err := rows.ReadMember(m.tx.W, &h.Prefix, user)
+	if err != nil {
+		return rows.HeadInfo{}, err
+	}
+	visible := h.Widen(member.Access).Intervals
+	first := visible[len(visible)-1].From
+	if first == 1 {
+		return rows.HeadInfo{}, nil
+	}
+	e, err := rows.ReadEntry(m.tx.W, &h.Prefix, first-1)
+	return e.Head(), err
+}
+
+// add writes the read state of a member whom the latest entry adds. See [ChangeMembers.Unread] for the parameter `unread`.
+func (m *Machine) add(h *hot, c chat.Change, unread bool) (err error) {
+	read := h.HeadInfo
+	if unread {
+		if read, err = m.startOfHistory(h, c.User); err != nil {
+			return err
+		}
+	}
+	return m.join(h, c.User, c.Role, read)
+}
+
 // changeMarks updates the read state rows after a member change, which must be the latest entry.
-func (m *Machine) changeMarks(h *hot, changes []chat.Change, typ chat.EntryType) error {
+func (m *Machine) changeMarks(h *hot, changes []chat.Change, typ chat.EntryType, unread bool) error {
 	if !m.hasFeeds() {
 		return nil
 	}
@@ -251,7 +229,7 @@ func (m *Machine) changeMarks(h *hot, changes []chat.Change, typ chat.EntryType)
 	m.tellMembers(h, changes)
 	for _, c := range changes {
 		if typ == chat.MemberAdded {
-			if err := m.join(h, c.User, c.Role, h.HeadInfo); err != nil {
+			if err := m.add(h, c, unread); err != nil {
 				return err
 			}
 			continue

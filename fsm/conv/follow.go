@@ -152,7 +152,7 @@ func (m *Machine) markThread(c *MarkThread) (fsm.Result, error) {
 	}
 	for _, b := range threads {
 		// These replies moved the conversation up in the user's conversation list. Reading the replies must not move the conversation down again.
-		_, lifted, err := b.Unread(m.tx.W, &f.h.Prefix, f.mark.Read)
+		_, lifted, err := b.Unread(m.tx.W, &f.h.Prefix, f.user, f.mark.Read)
 		if err := cmp.Or(err, f.readTo(b, min(c.Read, f.h.Seq))); err != nil {
 			return res, err
 		}
@@ -162,7 +162,7 @@ func (m *Machine) markThread(c *MarkThread) (fsm.Result, error) {
 }
 
 // readTo marks the thread's replies up to the sequence number `read` as read. It also marks any directly following replies that
-// the member has already read in the conversation's main timeline, or that were imported.
+// are not unread for the member; see [rows.UnreadReply].
 func (f *follower) readTo(b rows.Behind, read chat.Seq) error {
 	w, p := f.m.tx.W, &f.h.Prefix
 	key := rows.BehindKey(p, b.Thread, f.user)
@@ -175,7 +175,7 @@ func (f *follower) readTo(b rows.Behind, read chat.Seq) error {
 		if err != nil {
 			return err
 		}
-		if (e.ThreadOnly || seq > f.mark.Read) && !e.Imported() || i == answersPassedMax-1 {
+		if rows.UnreadReply(&e.View, f.user, seq > f.mark.Read) || i == answersPassedMax-1 {
 			return f.m.put(key, &rows.Behind{First: seq, ThreadOnly: e.ThreadOnly})
 		}
 	}
@@ -257,8 +257,8 @@ func (m *Machine) listFirstFollowers(h *hot, thread chat.Seq) error {
 	return cmp.Or(err, m.put(rows.CaughtUpKey(&h.Prefix, thread, ""), nil))
 }
 
-// tellFollowers updates the followers of a thread for the latest entry, which is a reply. The sender and the mentioned
-// users start following the thread. The thread becomes read for the sender and unread for all other followers.
+// tellFollowers updates the followers of a thread for the latest entry, which is a reply. The sender, the mentioned
+// users and the user whose click it answers start following the thread, which becomes unread for all followers but the sender.
 func (m *Machine) tellFollowers(h *hot, thread chat.Seq, sender chat.UserID, v *AppendView) error {
 	if m.tx.Level < fsm.Level3 {
 		return nil
@@ -276,6 +276,9 @@ func (m *Machine) tellFollowers(h *hot, thread chat.Seq, sender chat.UserID, v *
 	for _, user := range v.Groups.Users {
 		err = cmp.Or(err, m.addFollower(h, thread, user))
 	}
+	if v.clicker != "" {
+		err = cmp.Or(err, m.addFollower(h, thread, v.clicker))
+	}
 	if err != nil {
 		return err
 	}
@@ -292,15 +295,7 @@ func (m *Machine) tellFollowers(h *hot, thread chat.Seq, sender chat.UserID, v *
 	if err != nil || f == nil { // the application can reply without being a member
 		return err
 	}
-	if v.ThreadOnly {
-		f.mark.LiftedMS = h.TimeMS
-	}
-	room, err := m.indexFollower(h, thread, sender, true, chat.ThreadFollowersMax)
-	if err == nil && room {
-		err = cmp.Or(f.readTo(rows.Behind{Thread: thread}, h.Seq), f.updateMark())
-	}
-	m.markChanged(h, f.user, f.mark)
-	return err
+	return f.followOwn(thread, v)
 }
 
 // fallBehind records the latest entry as a follower's first unread reply. A former member is skipped, and in a large

@@ -35,7 +35,7 @@ func (m *Machine) changeMembers(c *ChangeMembers) (fsm.Result, error) {
 	if res.Refused() {
 		return a.keep(res)
 	}
-	a.successor = c.Successor
+	a.successor, a.unread = c.Successor, c.Unread
 	return a.changeMembers(c.Changes, entrance{})
 }
 
@@ -87,7 +87,7 @@ func (a *action) changeMembers(changes []chat.Change, via entrance) (res fsm.Res
 		}
 	}
 	res, err = a.write(rows.View{Type: p.typ, Changes: len(changes), ChangesRaw: rows.ChangeBytes(changes)})
-	return res, cmp.Or(err, m.extendIndexes(h), m.setConv(h), m.changeMarks(h, changes, p.typ), m.endInvitations(h, inviters))
+	return res, cmp.Or(err, m.extendIndexes(h), m.setConv(h), m.changeMarks(h, changes, p.typ, a.unread), m.endInvitations(h, inviters))
 }
 
 // checkChanges holds the list itself to the limits.

@@ -40,6 +40,9 @@ func (m *Machine) reply(h *hot, sender chat.UserID, v *AppendView) (res fsm.Resu
 	if err != nil {
 		return res, err
 	}
+	if to.click && m.tx.Level >= fsm.Level9 {
+		v.clicker = to.sender
+	}
 	res, err = m.writeMessage(h, sender, v)
 	if err != nil {
 		return res, err

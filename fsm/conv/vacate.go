@@ -64,7 +64,7 @@ func (a *action) beginAnew() (fsm.Result, error) {
 		return fsm.Result{}, err
 	}
 	res, err := a.write(rows.View{Type: chat.MemberAdded, Changes: 1, ChangesRaw: rows.ChangeBytes(changes)})
-	return res, cmp.Or(err, a.m.changeMarks(a.h, changes, chat.MemberAdded))
+	return res, cmp.Or(err, a.m.changeMarks(a.h, changes, chat.MemberAdded, false))
 }
 
 // becomeStranger deletes the user's member row. It also deletes the row of a former member, who could otherwise still read the

@@ -78,6 +78,7 @@ var capabilities = withPermissions([]capability{
 	{"bots", fsm.Level8, nil},
 	{"buttons", fsm.Level8, nil},
 	{"polls", fsm.Level8, nil},
+	{"keep_unread", fsm.Level9, nil},
 })
 
 // withPermissions appends the features that only [chat.PermissionFields] declares.

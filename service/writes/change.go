@@ -221,7 +221,7 @@ func command(req wire.Request, user chat.UserID, device chat.DeviceID, successor
 		if device == conv.DeletedDevice { // the state machine lets this device remove members whom SCIM added
 			device += "-client"
 		}
-		return conv.ChangeMembers{Conv: c, Actor: user, Device: device, ClientID: id, Changes: req.Changes, Successor: successor}
+		return conv.ChangeMembers{Conv: c, Actor: user, Device: device, ClientID: id, Changes: req.Changes, Successor: successor, Unread: req.Unread}
 	case *wire.AlterRequest:
 		alter := conv.Alter{Conv: c, Actor: user, Device: device, ClientID: id, Fields: req.Fields, Settings: req.Settings}
 		if !hasLevel4Settings(req) {

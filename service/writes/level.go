@@ -20,6 +20,9 @@ func CheckLevel(level fsm.Level, req wire.Request) error {
 	if invite, ok := req.(*wire.InviteRequest); ok && invite.Guest {
 		return level.Require(fsm.Level6, "invite", "inviting guests")
 	}
+	if field := unreadField(req); field != "" && level < fsm.Level9 {
+		return level.Require(fsm.Level9, req.Type().String(), "setting "+field)
+	}
 	if level < fsm.Level8 && usesControls(req) {
 		return level.Require(fsm.Level8, req.Type().String(), "using buttons and polls")
 	}
@@ -75,6 +78,17 @@ func CheckLevel(level fsm.Level, req wire.Request) error {
 // type.
 func NeedLevel3(level fsm.Level, op string) error {
 	return level.Require(fsm.Level3, op, "this request")
+}
+
+// unreadField returns the name of the field with which a request keeps messages unread, or "" if it does not.
+func unreadField(req wire.Request) string {
+	if send, ok := req.(*wire.SendRequest); ok && send.KeepUnread {
+		return "keep_unread"
+	}
+	if members, ok := req.(*wire.MembersRequest); ok && members.Unread {
+		return "unread"
+	}
+	return ""
 }
 
 func usesControls(req wire.Request) bool {

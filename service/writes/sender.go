@@ -160,7 +160,7 @@ func (m *Outgoing) Fill(req wire.Request, who *auth.Principal, device chat.Devic
 		m.cmd = conv.Append{
 			Conv: Destination(req, who.User), After: req.After, Direct: req.To, ContentType: req.ContentType, Text: req.Text,
 			Target: req.Target, Mentions: req.Mentions, Attachments: req.Attachments, ThreadOnly: req.ThreadOnly, Everyone: req.Everyone,
-			Data: req.Data, More: req.More, Controls: conv.Controls{Buttons: req.Buttons, Click: req.Click},
+			Data: req.Data, More: req.More, Controls: conv.Controls{Buttons: req.Buttons, Click: req.Click}, KeepUnread: req.KeepUnread,
 		}
 		switch {
 		case req.Poll != nil:

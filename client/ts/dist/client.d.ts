@@ -48,6 +48,8 @@ export declare class Client<S extends Sealer = Sealer> {
     readonly link: Link;
     /** @internal */
     remembered: Welcome | undefined;
+    /** @internal Set once the reading rule decides what this client marks as read. Its messages then default to `keep_unread`. */
+    keepsUnread: boolean;
     private readonly acked;
     private adopting;
     /** `createClient` passes its own kind of outbox. The client then waits for {@link start}. */
@@ -195,8 +197,13 @@ export declare class Client<S extends Sealer = Sealer> {
     typing(conv: string): void;
     /** Creates a group conversation or channel. It generates an ID unless `options.conv` is set. */
     create(options: CreateOptions): Promise<Ack>;
-    /** Adds members, changes their roles, or removes them with the role `none`. */
-    members(conv: string, changes: Change[]): Promise<Ack>;
+    /**
+     * Adds members, changes their roles, or removes them with the role `none`. With `unread`, added members start with the history unread, and are
+     * notified of it. That requires the server feature `keep_unread`, and has no effect in private conversations.
+     */
+    members(conv: string, changes: Change[], { unread }?: {
+        unread?: boolean;
+    }): Promise<Ack>;
     /** Updates the given settings of a conversation, such as its title. Requires the admin role. */
     alter(conv: string, changes: Settings): Promise<Ack>;
     /** Permanently deletes a group conversation or channel for all members. Requires the owner role. */

@@ -65,6 +65,8 @@ export class Client<S extends Sealer = Sealer> {
   readonly link: Link;
   /** @internal */
   remembered: Welcome | undefined;
+  /** @internal Set once the reading rule decides what this client marks as read. Its messages then default to `keep_unread`. */
+  keepsUnread = false;
   private readonly acked: Outgoing[] = [];
   private adopting: Timer;
 
@@ -98,13 +100,14 @@ export class Client<S extends Sealer = Sealer> {
         (data ? "data" : more ? "streaming" : type === "edit" && content_type ? "edit_content_type" : "");
       const needs: (readonly [unknown, string, number])[] = [
         [object["buttons"] || object["click"] || object["poll"], "buttons", 8],
+        [type === "members" && object["unread"], "keep_unread", 9],
         [object["guest"], "guests", 6],
         [ofLevel5, ofLevel5, 5],
         ...permissions.filter(([name]) => (type === "alter" || type === "create") && object[name]),
         [ofLevel4, ofLevel4, 4],
       ];
       const [, feature, level] = needs.find(([used, name]) => used && !this.welcome?.features?.includes(name)) ?? [];
-      if (!feature) return this.link.write(object, answer);
+      if (!feature) return this.link.write(this.has("keep_unread") ? object : { ...object, keep_unread: undefined }, answer);
       const message = `${feature} requires feature level ${level}: see chatnode upgrade`;
       queueMicrotask(() => answer({ type: "error", code: "invalid", reason: "upgrade_required", message }));
     };
@@ -216,7 +219,7 @@ export class Client<S extends Sealer = Sealer> {
     try {
       if (this.state.phase === "stopped" && !this.outgoing.durable) throw this.state.error;
       this.presence.sent(conversationOf(message, this.user));
-      const sent = this.outgoing.send(message);
+      const sent = this.outgoing.send(this.keepsUnread ? { keep_unread: true, ...message } : message);
       this.link.leave(); // a waiting message ends the failover delay
       return sent;
     } catch (error) {
@@ -392,9 +395,12 @@ export class Client<S extends Sealer = Sealer> {
     return this.request({ type: "create", conv: `g-${randomHex(10)}`, id: newID(), ...options });
   }
 
-  /** Adds members, changes their roles, or removes them with the role `none`. */
-  members(conv: string, changes: Change[]): Promise<Ack> {
-    return this.request({ type: "members", conv, id: newID(), changes });
+  /**
+   * Adds members, changes their roles, or removes them with the role `none`. With `unread`, added members start with the history unread, and are
+   * notified of it. That requires the server feature `keep_unread`, and has no effect in private conversations.
+   */
+  members(conv: string, changes: Change[], { unread }: { unread?: boolean } = {}): Promise<Ack> {
+    return this.request({ type: "members", conv, id: newID(), changes, unread });
   }
 
   /** Updates the given settings of a conversation, such as its title. Requires the admin role. */

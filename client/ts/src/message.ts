@@ -54,6 +54,11 @@ export interface Message {
   /** Makes the message a poll, with `text` as its question. Requires the server feature `polls`, and is not available in private conversations. */
   poll?: NewPoll;
   /**
+   * Leaves the messages and replies unread that the sender has not read. By default, sending marks them as read, unless the client is shown by
+   * the `MessageList` of a kit or by `useReading`. It has no effect without the server feature `keep_unread`.
+   */
+  keep_unread?: boolean;
+  /**
    * The idempotency key, a UUID. Messages with the same ID are stored only once, even from different processes. Generated
    * by default.
    */

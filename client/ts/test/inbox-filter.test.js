@@ -129,7 +129,8 @@ test("a new member's receipt follows their reading, not their joining", async (t
 
 test("programs are not readers, and neither are members who cannot see the message", () => {
   const messages = ["!app", "!hook", "!import", "scheduled", "phone"].map((device, i) => ({ type: "message", seq: i + 2, sender: `u${i}`, device }));
-  assert.deepEqual([...receiptsAfter(new Map(), messages, "ann", 6).keys()], ["u4"]);
+  assert.deepEqual([...receiptsAfter(new Map(), messages, { user: "ann", has: () => false }, 6).keys()], ["u4"]);
+  assert.equal(receiptsAfter(new Map(), messages, { user: "ann", has: () => true }, 6).size, 0, "the server sends these receipts");
   const changes = [["member_added", "early"], ["member_removed", "back"], ["member_added", "back"], ["member_added", "late"]];
   changes.push(["member_added", "gone"], ["member_removed", "gone"]);
   const events = changes.map(([type, user], i) => ({ type, seq: 2 * i + 2, changes: [{ user }] }));

@@ -71,6 +71,11 @@ func (n *Absent) Addressed(seen rows.HeadInfo, sinceMS int64) (users []chat.User
 		if e.Imported() {
 			return true, nil
 		}
+		if e.Type == chat.MemberAdded && in.row.Kind == chat.Group { // a new member may start with unread messages
+			for _, c := range rows.ChangeList(&e.View) {
+				mentioned[c.User] = true
+			}
+		}
 		s := rows.StructureOf(&e.View)
 		for _, u := range s.Mentions {
 			mentioned[u] = true

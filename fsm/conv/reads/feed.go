@@ -181,7 +181,7 @@ type FeedRow struct {
 	Flags        rows.MarkFlags
 	Read         chat.Seq
 	ReadNo       chat.MsgNo
-	Erased       uint64 // number of deleted messages and thread-only replies after ReadNo
+	Erased       uint64 // number of deleted messages, thread-only replies and the user's own messages after ReadNo
 	Delivered    chat.Seq
 	MutedUntilMS int64
 	Mentions     int        // unread mentions, among the user's latest [MentionsCounted]

@@ -139,7 +139,7 @@ func (t *Texts) followed(user chat.UserID, c *threadCandidate) (*chat.FollowedTh
 	follows, first, err := in.follows(user, c.Thread)
 	var unread rows.HeadInfo
 	if err == nil && first != 0 {
-		unread, _, err = (&rows.Behind{Thread: c.Thread, First: first}).Unread(in.r, &in.prefix, c.read)
+		unread, _, err = (&rows.Behind{Thread: c.Thread, First: first}).Unread(in.r, &in.prefix, user, c.read)
 	}
 	if err != nil || !follows || c.Unread != in.see.Sees(unread.Seq) {
 		return nil, err

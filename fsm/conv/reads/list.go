@@ -40,6 +40,7 @@ type Listed struct {
 	answerMS  int64          // time of the latest thread-only reply
 	called    bool           // the conversation has a message with @all
 	calls     []rows.Mention // the unread messages with @all
+	own       rows.OwnMessages
 }
 
 // Title returns the conversation's title, as far as the user may know it.
@@ -94,7 +95,7 @@ func listedOf(conv chat.ConvID, k *rows.Mark) *Listed {
 			Attention: Attention{Notify: k.Notify},
 		},
 		At: PlaceOf(conv), card: rows.Card{Title: k.Title}, cardIndex: k.Index, mentioned: k.Flags&rows.Mentioned != 0,
-		behind: k.Behind, liftedMS: k.LiftedMS,
+		behind: k.Behind, liftedMS: k.LiftedMS, own: k.Own,
 	}
 }
 
@@ -138,6 +139,9 @@ func (c *Listed) addHead(r fsm.Reader, p *rows.Prefix, user chat.UserID, h *rows
 			c.Erased, err = rows.CountDeleted(r, p, c.ReadNo)
 		}
 		err = cmp.Or(err, c.addAttention(r, p, user, h))
+		if err == nil && c.own != "" {
+			err = c.omitOwn(r, p, user)
+		}
 		if h.Archived {
 			c.ChannelArchived, c.Flags, c.Attention = true, c.Flags&^rows.Unread|rows.Hidden, Attention{Notify: c.Notify}
 		}
@@ -160,6 +164,22 @@ func (c *Listed) addAttention(r fsm.Reader, p *rows.Prefix, user chat.UserID, h 
 	}
 	u, err := readAnswers(r, p, user, c.Read)
 	c.Threads, c.Answer, c.TimeMS = u.threads, u.last.Seq, max(c.TimeMS, u.liftedMS)
+	return err
+}
+
+// omitOwn excludes the messages that the member has sent after their read position from the unread messages and mentions.
+func (c *Listed) omitOwn(r fsm.Reader, p *rows.Prefix, user chat.UserID) error {
+	own, err := c.own.After(c.ReadNo).CountUndeleted(r, p)
+	c.Erased += own
+	isOwn := func(seq chat.Seq) bool {
+		e, readErr := rows.ReadEntry(r, p, seq)
+		err = cmp.Or(err, readErr)
+		return string(e.Sender) == string(user)
+	}
+	c.calls = slices.DeleteFunc(c.calls, func(call rows.Mention) bool { return isOwn(call.Seq) })
+	if c.Here != 0 && isOwn(c.Here) {
+		c.Here = 0
+	}
 	return err
 }
 

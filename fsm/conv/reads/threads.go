@@ -76,7 +76,7 @@ func readAnswers(r fsm.Reader, p *rows.Prefix, user chat.UserID, read chat.Seq) 
 		return u, err
 	}
 	for _, b := range threads {
-		newest, threadOnly, err := b.Unread(r, p, read)
+		newest, threadOnly, err := b.Unread(r, p, user, read)
 		if err != nil {
 			return u, err
 		}

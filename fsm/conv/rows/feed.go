@@ -55,6 +55,8 @@ type Mark struct {
 	Skipped   bool    // the server has moved Read past messages that the user has not read, for example when it added the user
 	Confirmed Receipt // if Skipped is set, the positions that the user has reached
 
+	Own OwnMessages // requires feature level 9
+
 	Changed bool // in memory only: the row has to be rewritten
 }
 
@@ -67,7 +69,9 @@ func (k *Mark) walk(c *flat.Codec) {
 	flat.Uint(c, &k.Delivered)
 	flat.Uint(c, &k.MutedUntil)
 	flat.Uint(c, &k.Wrote)
-	extended := k.Notify != chat.NotifyDefault || k.Behind || k.LiftedMS != 0 || k.Skipped
+	hasThreads := k.Behind || k.LiftedMS != 0
+	ofLaterLevel := k.Skipped || k.Own != ""
+	extended := k.Notify != chat.NotifyDefault || hasThreads || ofLaterLevel
 	if c.More(k.Left.Seq != 0 || extended) {
 		k.Left.walk(c)
 		flat.Str(c, &k.Title, utf8.UTFMax*chat.TitleRunesMax)
@@ -80,6 +84,10 @@ func (k *Mark) walk(c *flat.Codec) {
 	if k.Skipped {
 		flat.Uint(c, &k.Confirmed.Read)
 		flat.Uint(c, &k.Confirmed.Delivered)
+	}
+	if c.More(k.Own != "") {
+		flat.Str(c, (*string)(&k.Own), ownBytesMax)
+		c.Require(len(k.Own)%ownBlockBytes == 0)
 	}
 }
 
@@ -196,7 +204,7 @@ func (k *Mark) ReadTo(seq chat.Seq, no chat.MsgNo) {
 	if seq <= k.Read {
 		return
 	}
-	k.Read, k.ReadNo = seq, no
+	k.Read, k.ReadNo, k.Own = seq, no, k.Own.After(no)
 	k.Skipped, k.Confirmed = false, Receipt{}
 	if k.Flags&Private == 0 {
 		k.Delivered = max(k.Delivered, seq)

@@ -85,16 +85,23 @@ func Answers(r fsm.Reader, p *Prefix, thread, from chat.Seq, reverse bool, most 
 	return seqs, err
 }
 
-// Unread returns the latest unread reply that is not deleted or imported, and the latest such reply that is thread-only. The parameter
+// UnreadReply reports whether a reply after a follower's position in its thread is unread. It is not if it was imported, if the follower
+// sent it, or if they have read it in the conversation's main timeline.
+func UnreadReply(e *View, user chat.UserID, unreadInTimeline bool) bool {
+	own := string(e.Sender) == string(user)
+	return (e.ThreadOnly || unreadInTimeline) && !e.Imported() && !own
+}
+
+// Unread returns the latest unread reply that is not deleted, and the latest such reply that is thread-only. The parameter
 // `read` is the user's read position in the conversation. A result has Seq 0 if there is no such reply.
-func (b *Behind) Unread(r fsm.Reader, p *Prefix, read chat.Seq) (newest, threadOnly HeadInfo, err error) {
+func (b *Behind) Unread(r fsm.Reader, p *Prefix, user chat.UserID, read chat.Seq) (newest, threadOnly HeadInfo, err error) {
 	seqs, err := Answers(r, p, b.Thread, b.First, true, answersLookedMax)
 	if len(seqs) == answersLookedMax {
 		seqs = append(seqs, b.First)
 	}
 	for i := 0; i < len(seqs) && err == nil && threadOnly.Seq == 0; i++ {
 		var e Stored
-		if e, err = ReadEntry(r, p, seqs[i]); e.Erased() || e.Imported() || !e.ThreadOnly && e.Seq <= read {
+		if e, err = ReadEntry(r, p, seqs[i]); e.Erased() || !UnreadReply(&e.View, user, e.Seq > read) {
 			continue
 		}
 		if newest.Seq == 0 {

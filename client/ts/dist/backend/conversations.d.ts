@@ -42,6 +42,11 @@ export declare class Conversations {
         limit?: number;
         page?: string;
     }): Promise<FoundMembers>;
-    /** Adds up to 100 members, changes their roles, or removes them with the role `none`. All changes must be of the same kind. */
-    changeMembers(conv: string, changes: Change[]): Promise<Ack>;
+    /**
+     * Adds up to 100 members, changes their roles, or removes them with the role `none`. All changes must be of the same kind.
+     * With `unread`, added members start with the history unread, and are notified of it (feature level 9).
+     */
+    changeMembers(conv: string, changes: Change[], { unread }?: {
+        unread?: boolean;
+    }): Promise<Ack>;
 }

@@ -1,4 +1,3 @@
-// How far messages have come: from the outbox into the log, and from there to their readers.
 import { isImported } from "../message.js";
 import { isMessage } from "./entries.js";
 import { sizeOf } from "./membership.js";
@@ -65,9 +64,10 @@ export function deliveryOf(seq, self, facts) {
 }
 /** Returns whether a row shows a message whose arrival on a device the server has not been told about. */
 export const owesDelivery = (row) => (row.last?.seq ?? row.head) > Math.max(row.delivered, row.read) && row.role !== "none" && !row.deleted && sizeOf({ row }) <= receiptsMax;
-/** Returns the receipts after new entries. The author of a message has read up to it, and the server sends no receipt for that. */
-export function receiptsAfter(receipts, entries, self, members) {
-    const written = members > receiptsMax ? [] : entries.filter((entry) => isMessage(entry) && entry.sender !== self && !entry.only && !isAutomatic(entry));
+/** Returns the receipts after new entries. On a server without `keep_unread`, the author of a message has read up to it, and no receipt says so. */
+export function receiptsAfter(receipts, entries, client, members) {
+    const impliesReceipt = (entry) => isMessage(entry) && entry.sender !== client.user && !entry.only && !isAutomatic(entry);
+    const written = members > receiptsMax || client.has("keep_unread") ? [] : entries.filter(impliesReceipt);
     const removed = entries.flatMap(({ type, changes = [] }) => (type === "member_removed" ? changes.map(({ user }) => user) : []));
     if (!written.length && !removed.length)
         return receipts;

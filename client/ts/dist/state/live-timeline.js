@@ -439,7 +439,7 @@ export class LiveTimeline extends Observable {
     }
     #take(entries) {
         this.quotes.apply(entries, this.me);
-        this.receipts = receiptsAfter(this.receipts, entries, this.me, this.size);
+        this.receipts = receiptsAfter(this.receipts, entries, this.client, this.size);
         this.log.append(entries);
         for (const take of this.live)
             take(entries);

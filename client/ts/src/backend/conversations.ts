@@ -71,8 +71,11 @@ export class Conversations {
     return this.api.request("GET", path`/v1/conversations/${conv}/members`, { query: { q: text, offset, limit, page } });
   }
 
-  /** Adds up to 100 members, changes their roles, or removes them with the role `none`. All changes must be of the same kind. */
-  async changeMembers(conv: string, changes: Change[]): Promise<Ack> {
-    return this.api.request("POST", path`/v1/conversations/${conv}/members`, { body: { changes }, key: newID() });
+  /**
+   * Adds up to 100 members, changes their roles, or removes them with the role `none`. All changes must be of the same kind.
+   * With `unread`, added members start with the history unread, and are notified of it (feature level 9).
+   */
+  async changeMembers(conv: string, changes: Change[], { unread }: { unread?: boolean } = {}): Promise<Ack> {
+    return this.api.request("POST", path`/v1/conversations/${conv}/members`, { body: { changes, unread }, key: newID() });
   }
 }

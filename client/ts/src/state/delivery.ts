@@ -1,4 +1,5 @@
 // How far messages have come: from the outbox into the log, and from there to their readers.
+import type { Client } from "../client.js";
 import { isImported, type Outgoing } from "../message.js";
 import type { Entry, FeedRow, Info, Receipt } from "../protocol.js";
 import { isMessage } from "./entries.js";
@@ -87,9 +88,10 @@ export function deliveryOf(seq: number, self: string, facts: DeliveryFacts): Del
 export const owesDelivery = (row: FeedRow): boolean =>
   (row.last?.seq ?? row.head) > Math.max(row.delivered, row.read) && row.role !== "none" && !row.deleted && sizeOf({ row }) <= receiptsMax;
 
-/** Returns the receipts after new entries. The author of a message has read up to it, and the server sends no receipt for that. */
-export function receiptsAfter(receipts: Receipts, entries: Entry[], self: string, members: number): Receipts {
-  const written = members > receiptsMax ? [] : entries.filter((entry) => isMessage(entry) && entry.sender !== self && !entry.only && !isAutomatic(entry));
+/** Returns the receipts after new entries. On a server without `keep_unread`, the author of a message has read up to it, and no receipt says so. */
+export function receiptsAfter(receipts: Receipts, entries: Entry[], client: Pick<Client, "user" | "has">, members: number): Receipts {
+  const impliesReceipt = (entry: Entry) => isMessage(entry) && entry.sender !== client.user && !entry.only && !isAutomatic(entry);
+  const written = members > receiptsMax || client.has("keep_unread") ? [] : entries.filter(impliesReceipt);
   const removed = entries.flatMap(({ type, changes = [] }) => (type === "member_removed" ? changes.map(({ user }) => user) : []));
   if (!written.length && !removed.length) return receipts;
   const next = withReceipts(receipts, written.map(({ sender, seq }) => ({ user: sender, read: seq })));

@@ -129,7 +129,7 @@ async function directMessage(call) {
   const hasFiles = draft.files.length + draft.uploads.length > 0;
   if (hasFiles) moveFiles(model, draft, direct.draft);
   // A message waits in the composer if there is something to see first: the notice about a guest, the files of that draft, or unread
-  // messages, which sending would mark as read.
+  // messages.
   const waits = guest || hasFiles || direct.row.blocked || (direct.row.unread > 0 && direct !== call.room);
   if (waits) direct.draft.replace([direct.draft.text, text].filter(Boolean).join("\n"), direct.draft.reply);
   else if (text) direct.send(composeText(text, audienceIn(model, direct)));

@@ -180,7 +180,7 @@ export class Room extends LiveTimeline {
 
   /** With a `tray`, the message is sent when the tray's files are uploaded. @param {any} message */
   send({ tray, ...message }) {
-    if (!message.only) this.reads.markAll();
+    if (!message.only && !this.reads.count) this.reads.from = undefined; // removes the line above the new messages
     if (tray) tray.send({ text: "", ...this.address, ...message }, { background: true });
     else this.client.send({ ...this.address, ...message }).catch(() => {}); // the outbox reports failures
   }
