@@ -111,21 +111,29 @@ func (w *Worker) mention(ctx context.Context, u chat.UserID, r *reads.FeedRow) (
 		if hit.Seq > r.Head { // later mentions get their own notification
 			continue
 		}
-		if imported, err := w.isImported(ctx, u, r, hit.Seq); err != nil || !imported {
+		if stale, err := w.isStale(ctx, u, r, hit.Seq); err != nil || !stale {
 			return []chat.Seq{hit.Seq}, err
 		}
 	}
 	return nil, err
 }
 
-// isImported reports whether an import appended a message after the user's read position.
-func (w *Worker) isImported(ctx context.Context, u chat.UserID, r *reads.FeedRow, seq chat.Seq) (bool, error) {
+// isStale reports whether a message after the user's read position is nevertheless not unread, because an import appended it or the user
+// has read it in its thread. Such a mention must not displace an earlier one.
+func (w *Worker) isStale(ctx context.Context, u chat.UserID, r *reads.FeedRow, seq chat.Seq) (bool, error) {
 	if r.Erased == 0 { // which would count it
 		return false, nil
 	}
 	q := reads.Query{Conv: r.Conv, User: u, Mode: reads.After, Seq: seq - 1, Limit: 1, Freshness: reads.Freshness{Level: wire.Leader}}
 	p, err := router.Ask(ctx, w.deps.Router, q)
-	return len(p.Entries) > 0 && p.Entries[0].Device == chat.ImportDevice, err
+	if err != nil || len(p.Entries) == 0 {
+		return false, err
+	}
+	if e := &p.Entries[0]; e.Device == chat.ImportDevice || !e.ThreadOnly {
+		return e.Device == chat.ImportDevice, nil
+	}
+	thread, err := router.Ask(ctx, w.deps.Router, reads.ThreadQuery{Conv: r.Conv, User: u, Seq: seq, Freshness: q.Freshness})
+	return thread.UnreadFrom == 0 || thread.UnreadFrom > seq, err
 }
 
 // newest returns the latest message that the user has neither read nor been notified of, with its current text. It considers only messages

@@ -125,6 +125,24 @@ func TestNoticesOfThreads(t *testing.T) {
 	})
 }
 
+// TestReadThreadMentionHidesNoOther: bob is mentioned in a channel and then in a thread, and reads only the thread before the notice leaves.
+func TestReadThreadMentionHidesNoOther(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w, bob := newTestCluster(t), []chat.UserID{"bob"}
+		w.create("tea", "ann", "bob")
+		w.subscribe("bob", "phone")
+		w.choose("tea", "bob", chat.NotifyMentions)
+		w.write("tea", "ann", conv.Append{})
+
+		w.must("tea", conv.Append{Conv: "tea", Sender: "ann", Device: "phone", ClientID: w.id(), Text: "first", Mentions: bob})
+		w.must("tea", conv.Append{Conv: "tea", Sender: "ann", Device: "phone", ClientID: w.id(), Text: "second", Mentions: bob, Target: 2, ThreadOnly: true})
+		w.must("tea", conv.MarkThread{Conv: "tea", User: "bob", Target: 2, Read: 4})
+		w.wait(time.Minute)
+		w.heard(map[string][]chat.Seq{"bob tea": {3}})
+	})
+}
+
 // TestExtendedImportDoesNotNotify: bob wants all messages, and cy only mentions. Both have unread messages when the import continues.
 func TestExtendedImportDoesNotNotify(t *testing.T) {
 	t.Parallel()

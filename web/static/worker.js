@@ -6,6 +6,7 @@ import { Session } from "./sdk/session.js";
 import { fetchCatalog, keepFiles, renewFiles, serve } from "./offline.js";
 import { loadLanguage } from "./js/i18n/load.js";
 import { catalog, t } from "./js/i18n/translate.js";
+import { claimAlerts, placesOf } from "./js/notifications/alerted.js";
 import { deviceLanguage, exclusively, kept, loadChoices, optionsOf, pushOf } from "./js/notifications/shared.js";
 
 /** @typedef {import("./js/notifications/shared.js").Notice} Notice */
@@ -43,6 +44,13 @@ async function selectLanguage() {
   if (catalog.language !== language) await loadLanguage("en", fetchCatalog); // a proxy may have sent JSON that is not a catalog
 }
 
+/** Returns whether a tab or an earlier push has alerted the user to a message. If not, no tab will. @param {Notice} notice */
+async function hasAlerted({ user, conv, thread, seq, time, read, scheduled }) {
+  if (!conv || read || scheduled) return false;
+  const fresh = await claimAlerts(user, [{ places: placesOf(conv, thread, !!thread), seq, time }]);
+  return fresh.length === 0;
+}
+
 /** @param {Notice} notice @param {PrivateText} [privateText] */
 async function show(notice, privateText) {
   const [choices, pages, shown] = await Promise.all([
@@ -60,8 +68,8 @@ async function show(notice, privateText) {
     const { title, body, lang, dir, tag, data } = old;
     return registration.showNotification(title, { body, lang, dir, tag, data, ...quietly });
   }
-  const known = old?.data?.seq >= notice.seq || pages.some((page) => page.focused && placeOf(page) === options.data.path);
-  if (known) Object.assign(options, quietly);
+  const watched = pages.some((page) => page.focused && placeOf(page) === options.data.path);
+  if (old?.data?.seq >= notice.seq || watched || (await hasAlerted(notice))) Object.assign(options, quietly);
   if (notice.read) Object.assign(options, quietly, { body: t("notifications.alreadyRead"), data: { ...options.data, read: true } });
   await registration.showNotification(notice.title, options);
 

@@ -108,17 +108,22 @@ func (s *subscriber) record() {
 	command(s.person, backgroundservice.SetRecording, backgroundservice.SetRecordingParams{ShouldRecord: true, Service: service})
 }
 
+// next waits for the next notification.
+func (s *subscriber) next() string {
+	ctx, cancel := context.WithTimeout(s.t.Context(), clustertest.Patience)
+	defer cancel()
+	select {
+	case got := <-s.events:
+		return got
+	case <-ctx.Done():
+		return "nothing"
+	}
+}
+
 // sees checks the next notification.
 func (s *subscriber) sees(want string) {
 	s.t.Helper()
-	ctx, cancel := context.WithTimeout(s.t.Context(), clustertest.Patience)
-	defer cancel()
-	got := "nothing"
-	select {
-	case got = <-s.events:
-	case <-ctx.Done():
-	}
-	if got != want {
+	if got := s.next(); got != want {
 		s.t.Fatalf("the browser shows %q, want %q", got, want)
 	}
 }
@@ -243,7 +248,8 @@ func TestNotificationsWithoutPush(t *testing.T) {
 	})(new AudioContext())`
 	ask(ann.person, runtime.Evaluate, runtime.EvaluateParams{Expression: running, UserGesture: new(true), AwaitPromise: new(true)})
 	run[any](ann.person, `self.tones = 0, OscillatorNode.prototype.connect = (to) => (tones++, to), true`)
-	call[bool](ann.person, "press", "label.rowb", "Sound")
+	call[bool](ann.person, "press", "label.rowb:has(:checked)", "Sound")
+	call[bool](ann.person, "press", "label.rowb:not(:has(:checked))", "Sound")
 	ann.holds("tones === 2")
 	run[any](ann.person, `document.hasFocus = () => false, performance.now = Date.now, true`)
 	ann.say("ops", "good morning")

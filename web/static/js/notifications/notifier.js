@@ -126,6 +126,6 @@ export class Notifier extends Observable {
 
   #save(change) {
     this.#choices = { ...this.#choices, ...change };
-    return saveChoices(this.#session.user, this.#choices);
+    return saveChoices(this.#session.user, change);
   }
 }

@@ -32,15 +32,18 @@ import { catalog, t } from "../i18n/translate.js";
 export const kept = new BrowserStorage();
 
 /** @type {Choices} */
-export const usualChoices = { push: false, tab: true, sound: false, text: true };
+export const usualChoices = { push: false, tab: true, sound: true, text: true };
 
 /** @param {string} user @returns {Promise<Choices>} */
 export async function loadChoices(user, otherwise = usualChoices) {
   return Object.assign({ ...otherwise }, await kept.get(`user/${user}/notifications`).catch(() => {}));
 }
 
-/** @param {string} user @param {Choices} choices */
-export const saveChoices = (user, choices) => kept.set(`user/${user}/notifications`, choices).catch(() => {});
+/** Stores only what has been chosen, so that the rest follows the defaults. @param {string} user @param {Partial<Choices>} change */
+export async function saveChoices(user, change) {
+  const key = `user/${user}/notifications`;
+  await kept.get(key).then((chosen) => kept.set(key, Object.assign({}, chosen, change))).catch(() => {});
+}
 
 /**
  * Returns the language of the page that was loaded last on this device. The service worker cannot read the user's choice from
