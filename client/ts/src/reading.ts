@@ -1,10 +1,13 @@
 // Decides when messages count as read. A read position also covers everything before it, so it advances over messages that were on the
-// screen without a gap. It skips to the end only for a reader who saw where the unread messages begin, and never over an unseen mention.
+// screen without a gap. It skips to the end only for a reader who saw where the unread messages begin, and never over an unseen message
+// that is addressed to them. Writing a message reads nothing. docs/reference/attention.md states the guarantee.
 import type { Client } from "./client.js";
+import { contentOf } from "./content.js";
 import { structureOf } from "./message.js";
 import { isLiving, type Noted } from "./state/entries.js";
 import type { LiveTimeline } from "./state/live-timeline.js";
 import { userGroupsOf } from "./state/user-groups.js";
+import { streamTimeout } from "./stream.js";
 
 const lookEvery = 250; // ms
 const looksToSee = 3; // consecutive looks, which span half a second
@@ -27,10 +30,22 @@ export function mentionsUser(client: Client, message: Noted): boolean {
   return everyone === "all" || userGroupsOf(client).includeMe(mentions);
 }
 
+/** Returns whether a message is addressed to the user: in a direct conversation, by a mention, or as a reply in a thread that they follow. */
+function isPersonal(timeline: LiveTimeline, message: Noted): boolean {
+  const { client, direct, row: { answer = 0 } } = timeline;
+  const mayBeFollowed = timeline.key === timeline.id && !!message.target && message.seq <= answer; // the row names only the latest such reply
+  return direct || mayBeFollowed || mentionsUser(client, message);
+}
+
+/** Returns whether a message is still being streamed, so that nobody can have seen all of it. */
+function isGrowing(client: Client, message: Noted): boolean {
+  const { more, updated } = contentOf(message, message.note);
+  return more && client.now() < updated + streamTimeout;
+}
+
 /**
  * Marks what a person reads in a conversation or thread, until the returned function is called. `look` returns undefined while nobody can
- * see the list. `lost` is called while the list is at its end although the reader has not seen where the unread messages begin, for
- * example because they arrived in a hidden tab.
+ * see the list. `lost` is called while the list has passed unread messages by itself, for example because they arrived in a hidden tab.
  */
 export function trackReading(timeline: LiveTimeline, look: () => ReadingView | undefined, lost?: () => void): () => void {
   const { client, log, reads } = timeline;
@@ -38,18 +53,30 @@ export function trackReading(timeline: LiveTimeline, look: () => ReadingView | u
   let looks = new Map<number, number>(); // for each unread message that has been on the screen, how long
   let looksAtEnd = 0;
   let informed = false; // the reader has been where the unread messages begin, and has been watching since
+  let unattended = true; // if the list has passed unread messages, that was not the reader's choice
+  let answering = false; // the list is on its way to a message that the reader has sent, which is no decision to skip the others
   let watchedUpTo = Infinity; // the newest entry at the previous look
   let opened = false;
   let target: unknown;
+  let lastSent = timeline.unsent.at(-1)?.id;
   const isSeen = ({ seq }: Noted) => looks.get(seq)! >= looksToSee;
 
   const noticeJump = () => {
     if (!log.target || log.target === target) return;
     target = log.target;
     informed = log.target.seq === reads.position! + 1;
+    unattended = answering = false;
     looksAtEnd = 0;
   };
-  const stopListening = log.listen(noticeJump);
+  const noticeSending = () => {
+    const message = timeline.unsent.at(-1);
+    if (!message || message.id === lastSent) return;
+    lastSent = message.id;
+    answering = true;
+    informed = unattended = false;
+    looksAtEnd = 0;
+  };
+  const stops = [log.listen(noticeJump), timeline.listen(noticeSending)];
   noticeJump();
 
   const timer = setInterval(() => {
@@ -60,36 +87,42 @@ export function trackReading(timeline: LiveTimeline, look: () => ReadingView | u
     const view = read === undefined ? undefined : look();
     const watching = !!view && client.current && timeline.status === "live";
     if (!watching) informed = false;
-    informed ||= watching && read! >= watchedUpTo;
+    informed ||= watching && !answering && read! >= watchedUpTo;
     watchedUpTo = watching ? log.high : Infinity;
-    looks = countLooks(looks, view?.visible ?? [], read ?? 0);
+    const unread = view ? unreadIn(timeline, view.rows, read!) : [];
+    const growing = unread.find((message) => isGrowing(client, message))?.seq ?? Infinity;
+    looks = countLooks(looks, view?.visible.filter((seq) => seq !== growing) ?? [], read ?? 0);
     looksAtEnd = view?.atEnd && log.atNewest ? looksAtEnd + 1 : 0;
-    if (!view || read === undefined) return;
+    if (!view) return void (unattended ||= !reads.skipped);
     if (watching && !opened) reads.clearFlag();
     opened ||= watching;
 
     const { rows, visible } = view;
     const lastRow = rows.at(-1) ?? 0;
-    const unread = unreadIn(timeline, rows, read);
     const loaded = reads.reached;
     const next = unread.find((message) => !isSeen(message));
     const showsNext = !!next && (visible.includes(next.seq) || visible.includes(rows[rows.indexOf(next.seq) - 1]!));
-    informed ||= watching && loaded && (next ? showsNext : log.atNewest);
+    const atFirstUnread = loaded && (next ? showsNext : log.atNewest);
+    informed ||= watching && !answering && atFirstUnread;
 
     const passed = !loaded || (!!next && next.seq < (visible[0] ?? (view.atEnd ? Infinity : 0)));
-    const hidesMention = () => (loaded ? unread.some((one) => one.seq <= lastRow && !looks.has(one.seq) && mentionsUser(client, one)) : reads.mayMentionUser);
-    const settled = looksAtEnd >= looksToSee;
-    const mayEnd = informed ? !(passed && view.atEnd && hidesMention()) : loaded && !next;
+    unattended = view.atEnd && (unattended || !passed);
+    const isUnseenPersonal = (one: Noted) => one.seq <= lastRow && !looks.has(one.seq) && isPersonal(timeline, one);
+    const hidesPersonal = () => (loaded ? unread.some(isUnseenPersonal) : reads.mayBePersonal);
+    const mayEnd = informed ? !(passed && view.atEnd && hidesPersonal()) : loaded && !next;
     reads.setSkipped(passed && !mayEnd);
-    if (settled) looksAtEnd = 0;
+
+    const settled = looksAtEnd >= looksToSee;
+    if (settled) [looksAtEnd, answering] = [0, false];
     if (settled && mayEnd) {
       const onlyRows = unread.some(({ seq }) => seq > lastRow) || (timeline.crowded && !reads.count); // a join must not cause a request from everyone
-      reads.mark(onlyRows ? lastRow : log.high);
+      reads.mark(Math.min(onlyRows ? lastRow : log.high, growing - 1));
     } else if (loaded && unread[0] && unread[0] !== next) reads.mark(unread.at(next ? unread.indexOf(next) - 1 : -1)!.seq);
-    if (settled && passed && watching && !informed) lost?.();
+    const isLost = passed && unattended && !informed;
+    if (settled && watching && isLost) lost?.();
   }, lookEvery);
   return () => {
-    stopListening();
+    for (const stop of stops) stop();
     clearInterval(timer);
   };
 }
@@ -102,10 +135,11 @@ function countLooks(looks: Map<number, number>, visible: readonly number[], read
 }
 
 /** Returns the loaded messages that the reader has yet to see. Those for which the list has no row cannot be seen. */
-function unreadIn({ log }: LiveTimeline, rows: readonly number[], read: number): Noted[] {
+function unreadIn({ log, me, other }: LiveTimeline, rows: readonly number[], read: number): Noted[] {
   const rendered = new Set(rows);
   const hasRow = (seq: number) => rendered.has(seq) || !(rows[0]! < seq && seq < rows.at(-1)!);
-  return log.entries.filter((entry) => entry.seq > read && isLiving(entry) && !entry.unreadable && hasRow(entry.seq));
+  const counts = (entry: Noted) => isLiving(entry) && !entry.unreadable && (entry.sender !== me || other === me); // a note to oneself can be scheduled
+  return log.entries.filter((entry) => entry.seq > read && counts(entry) && hasRow(entry.seq));
 }
 
 /** Measures a scrolling element whose rows have their sequence number in `attribute`. What the page clips or covers is not visible. */

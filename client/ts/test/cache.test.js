@@ -202,3 +202,30 @@ test("signing out of a session clears the cache", async (t) => {
   await session.signOut();
   assert.equal(await storage.dump(), "[]");
 });
+
+test("offline, a thread has its replies however it is opened, or says that it may lack some", async (t) => {
+  const { owner, user, conv } = await group(t);
+  const { seq: root } = await owner.send({ conv, text: "question" });
+  const { seq: reply } = await owner.send({ conv, text: "answer", target: root, only: "thread" });
+  const { seq: other } = await owner.send({ conv, text: "unrelated" });
+  const storage = new WatchedStorage();
+  const online = started(t, user, { storage });
+  t.after(timelineOf(online, conv).subscribe(() => {}));
+  const close = repliesOf(online, conv, reply).subscribe(() => {});
+  await storage.until(`cache/page/`, (rows) => rows.includes(`${conv}/${root}"`) && rows.includes("unrelated"));
+  await storage.until("cache/inbox", (rows) => rows.includes("unrelated"));
+  close();
+  const openOffline = async (seq) => {
+    const copy = new WatchedStorage();
+    for (const [key, value] of await storage.list("")) await copy.set(key, value);
+    const thread = await shows(t, repliesOf(offline(t, user, { storage: copy }), conv, seq), ({ messages, row }) => messages[0] && row);
+    return [textsOf(thread), thread.incomplete];
+  };
+  for (const seq of [root, reply]) assert.deepEqual(await openOffline(seq), [["question", "answer"], false]);
+
+  await owner.react(conv, other, "🎉"); // for all that the row says, it could have deleted the reply
+  await storage.until(`cache/page/`, (rows) => !rows.includes(`${conv}/${root}"`) && rows.includes("🎉"));
+  await storage.until("cache/inbox", (rows) => rows.includes(`"head":${other + 1}`));
+  assert.deepEqual(await openOffline(root), [["question"], true]);
+  assert.deepEqual(await openOffline(other), [["unrelated"], false]);
+});

@@ -11,12 +11,13 @@ const rows = [2, 3, 4, 5, 6, 7, 8, 9, 10];
 const end = { visible: [9, 10], atEnd: true };
 
 /** Opens a conversation, or a thread in it, whose messages 3 to 10 are unread. Returns a function that shows a view for a number of looks. */
-async function reader(t, { mention = 0, thread = false } = {}) {
-  const { owner, user, conv } = await group(t);
+async function reader(t, { mention = 0, thread = false, direct = false, followed = 0, streamed = 0 } = {}) {
+  const { owner, user, conv: groupID } = await group(t);
   const chat = started(t, user);
-  await chat.send({ conv, text: "question" });
+  const { conv = groupID } = await chat.send({ ...(direct ? { to: owner.user } : { conv: groupID }), text: "question" });
   const reply = thread && { target: 2, only: "thread" };
-  await Promise.all(rows.slice(1).map((seq) => owner.send({ conv, text: "answer", ...reply, mentions: seq === mention ? [user] : [] })));
+  const special = (seq) => ({ mentions: seq === mention ? [user] : [], more: seq === streamed, ...(seq === followed && { target: 2 }) });
+  await Promise.all(rows.slice(1).map((seq) => owner.send({ conv, text: "answer", ...reply, ...special(seq) })));
   const timeline = thread ? new LiveThread(chat, conv, 2) : new LiveTimeline(chat, conv);
   t.after(timeline.attach());
   void timeline.open();
@@ -34,7 +35,7 @@ async function reader(t, { mention = 0, thread = false } = {}) {
     for (let i = 0; i < looks; i++) look();
     return { read: timeline.reads.position, ...(timeline.reads.skipped && { skipped: true }), ...(lost && { lost }) };
   };
-  return { show, timeline };
+  return { show, timeline, owner, chat, conv, reply };
 }
 
 for (const thread of [false, true]) {
@@ -64,15 +65,76 @@ for (const thread of [false, true]) {
     show({ visible: [6] }, 1);
     assert.deepEqual(show(end), { read: 10 });
   });
+
+  test(`answering in a ${place} reads nothing, although the list goes to the answer`, async (t) => {
+    const { show, timeline, chat, conv, reply } = await reader(t, { thread });
+    show({ visible: [3] });
+    const sent = chat.send({ conv, text: "my answer", ...reply });
+    show({ visible: [3] }, 1);
+    await sent;
+    await timeline.until(() => timeline.row.head === 11 && timeline.log.high === 11);
+    assert.deepEqual(show({ rows: [...rows, 11], visible: [10, 11], atEnd: true }, 8), { read: 3, skipped: true });
+    if (thread) assert.equal(timeline.row.answer, 10, "the server has read nothing either");
+    else await timeline.until(() => timeline.row.read_no === 2); // the server has the mark for entry 3, and no later one
+    assert.equal(timeline.reads.count, 7, "the own message is not counted");
+  });
+
+  test(`a streamed message in a ${place} is read only after its end has been on the screen`, async (t) => {
+    const { show, timeline, owner, conv } = await reader(t, { thread, streamed: 10 });
+    show({ visible: [3] });
+    assert.deepEqual(show(end, 8), { read: 9 });
+    show(undefined);
+    await owner.editMessage(conv, 10, { text: "the whole answer" });
+    await timeline.until(() => timeline.log.high === 11);
+    assert.equal(show(end, 2).read, 9);
+    assert.ok(show(end).read >= 10);
+  });
 }
+
+for (const [what, options] of [["a direct message", { direct: true }], ["a reply in a followed thread", { followed: 6 }]]) {
+  test(`going to the end does not skip ${what}`, async (t) => {
+    const { show } = await reader(t, options);
+    show({ visible: [3] });
+    assert.deepEqual(show(end), { read: 3, skipped: true });
+    show({ visible: [4, 5, 6, 7, 8] }, 1);
+    assert.deepEqual(show(end), { read: 10 });
+  });
+}
+
+test("a program that does not track reading still reads by writing", async (t) => {
+  const { owner, user, conv } = await group(t);
+  const chat = started(t, user);
+  await owner.send({ conv, text: "first" });
+  await chat.send({ conv, text: "kept", keep_unread: true });
+  const unread = async () => (await chat.http("GET", "/v1/feed")).rows[0].unread ?? 0;
+  assert.equal(await unread(), 1);
+  await chat.send({ conv, text: "read" });
+  assert.equal(await unread(), 0);
+});
+
+test("a long thread does not claim to know its number of unread replies", async (t) => {
+  const { owner, user, conv } = await group(t);
+  const chat = started(t, user);
+  const { seq: target } = await chat.send({ conv, text: "question" });
+  await Promise.all(Array.from({ length: 120 }, () => owner.send({ conv, text: "answer", target, only: "thread" })));
+  const thread = new LiveThread(chat, conv, target);
+  t.after(thread.attach());
+  await thread.open();
+  assert.equal(thread.reads.from.more, true);
+  await thread.log.show(thread.reads.from.seq);
+  while (!thread.log.atNewest) await thread.log.loadNewer();
+  assert.deepEqual(thread.reads.unread, { seq: target + 1, count: 120 });
+});
 
 test("a link to a later message does not read the earlier ones", async (t) => {
   const { show, timeline } = await reader(t);
   show({ visible: [3] });
   await timeline.log.show(9);
-  assert.deepEqual(show(end), { read: 3, skipped: true, lost: true });
+  assert.deepEqual(show(end), { read: 3, skipped: true });
+  show(undefined);
+  assert.deepEqual(show(end), { read: 3, skipped: true }, "a change of tabs does not take the reader back");
   timeline.reads.markAll();
-  assert.deepEqual(show(end), { read: 10, lost: true });
+  assert.deepEqual(show(end), { read: 10 });
 });
 
 test("a list that has moved to its end while it was hidden reads nothing", async (t) => {

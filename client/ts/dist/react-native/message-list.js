@@ -8,7 +8,7 @@ import { useReading } from "../react/use-reading.js";
 import { useAnnouncement, useRowWindow } from "../react/use-row-window.js";
 import { useThread } from "../react/use-timeline.js";
 import { useComponents } from "./config.js";
-import { IconButton, Label, layout, MenuItem, Notice } from "./controls.js";
+import { IconButton, Label, layout, MenuItem, Notice, TextButton } from "./controls.js";
 import { useVisible } from "./device.js";
 import { SystemMessage } from "./message-parts.js";
 import { Message } from "./message.js";
@@ -28,9 +28,9 @@ function Rows({ conv, root, onOpenThread }) {
     const offline = useConnection().phase !== "online";
     const scroller = useRef(null);
     const { rows, target, highlighted, atLatest, away, onPosition, toLatest } = useRowWindow(conv, root, () => scroller.current?.pin(), rowsMax);
-    useReading(conv, root, () => (visible && !hasOverlay() ? scroller.current?.look() : undefined));
+    const skipped = useReading(conv, root, () => (visible && !hasOverlay() ? scroller.current?.look() : undefined));
     const renderRow = ({ key, ...row }) => (_jsx(Row, { ...row, conv, root, onOpenThread, oneToOne: info?.member_count === 2, highlighted: row.seq === highlighted }, key));
-    return (_jsxs(View, { style: layout.fill, children: [_jsx(Notice, { text: !rows.length && status !== "failed" && format.text(status === "live" ? "noMessages" : "loading") }), _jsx(Scroller, { ref: scroller, label: format.text(root ? "thread" : "messages"), rows, target, atLatest, renderRow, onPosition }), _jsx(Notice, { text: offline && incomplete && format.text("incomplete") }), away && _jsx(View, { style: styles.latest, children: _jsx(IconButton, { primary: true, icon: "down", label: format.text("latest"), onPress: toLatest }) }), visible && status === "live" && !hasNewer && _jsx(Announcement, { newest: messages.at(-1) })] }));
+    return (_jsxs(View, { style: layout.fill, children: [_jsx(Notice, { text: !rows.length && status !== "failed" && format.text(status === "live" ? "noMessages" : "loading") }), _jsx(Scroller, { ref: scroller, label: format.text(root ? "thread" : "messages"), rows, target, atLatest, renderRow, onPosition }), skipped && (_jsxs(View, { style: [layout.row, styles.skipped], children: [_jsx(TextButton, { label: skipped.count ? format.text("newCount", { count: skipped.count }) : format.text("newReplies"), onPress: skipped.show }), _jsx(TextButton, { label: format.text("markRead"), onPress: skipped.markRead })] })), _jsx(Notice, { text: offline && incomplete && format.text("incomplete") }), away && _jsx(View, { style: styles.latest, children: _jsx(IconButton, { primary: true, icon: "down", label: format.text("latest"), onPress: toLatest }) }), visible && status === "live" && !hasNewer && _jsx(Announcement, { newest: messages.at(-1) })] }));
 }
 const Row = /* @__PURE__ */ memo(function Row({ time, message, event, newDay, firstUnread, highlighted, ...props }) {
     const { Message: Content = Message, SystemMessage: Event = SystemMessage } = useComponents();
@@ -47,6 +47,7 @@ function Announcement({ newest }) {
 const styles = /* @__PURE__ */ StyleSheet.create({
     typing: { minHeight: 18, paddingHorizontal: 16 },
     latest: { position: "absolute", end: 12, bottom: 8 },
+    skipped: { paddingStart: 8, paddingEnd: 64 }, // leaves room for the button that goes to the latest message
     marker: { paddingHorizontal: 12, paddingVertical: 6 },
     line: { flex: 1, height: 1 },
 });

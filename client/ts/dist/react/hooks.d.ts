@@ -13,7 +13,7 @@ export { useConversations, useInboxItem, type Conversations, type InboxItem } fr
 export { useMembers, type MembersView } from "./use-members.js";
 export { useOpenThread, useUnreadTargets, type ThreadTarget, type UnreadTargets } from "./use-navigation.js";
 export type { ReadingView } from "../reading.js";
-export { useReading } from "./use-reading.js";
+export { useReading, type SkippedMessages } from "./use-reading.js";
 export { useRows, type TimelineRow, type TimelineRows } from "./use-rows.js";
 export { usePeopleSearch, useSearch, type OfferedPerson, type SearchView } from "./use-search.js";
 export { loadLocale } from "./languages.js";

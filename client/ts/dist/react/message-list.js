@@ -4,6 +4,7 @@ import { memo, useRef } from "react";
 import { isUserActive } from "../activity.js";
 import { measureView } from "../reading.js";
 import { useComponents } from "./config.js";
+import { Icon } from "./icon-button.js";
 import { Message } from "./message.js";
 import { useTypingText } from "./names.js";
 import { useConnection } from "./provider.js";
@@ -29,8 +30,14 @@ function Rows({ conv, root, onOpenThread, timeline }) {
     const scroller = useRef(null);
     const list = useRef(null);
     const { rows, target, highlighted, atLatest, away, onPosition, toLatest, loadOlder } = useRowWindow(conv, root, () => scroller.current.pin());
-    useReading(conv, root, () => (isWatched(list.current) ? measureView(list.current.closest(".chatnode-scroller"), "data-end", atLatest) : undefined));
-    return (_jsxs(_Fragment, { children: [_jsxs(Scroller, { ref: scroller, label: format.text(root ? "thread" : "messages"), atLatest: atLatest, target: target, onPosition: onPosition, children: [_jsx("div", { className: "chatnode-older", children: loadOlder && _jsx("button", { type: "button", className: "chatnode-link", onClick: loadOlder, children: format.text("older") }) }), !rows.length && status !== "failed" && _jsx("p", { className: "chatnode-notice", children: format.text(status === "live" ? "noMessages" : "loading") }), _jsx("ol", { className: "chatnode-reset", ref: list, children: rows.map(({ key, ...row }) => (_jsx(Row, { ...row, conv, root, onOpenThread, oneToOne: info?.member_count === 2, targeted: !!row.seq && row.seq === target?.seq, highlighted: row.seq === highlighted }, key))) }), offline && incomplete && atLatest && _jsx("p", { className: "chatnode-notice", children: format.text("incomplete") })] }), away && _jsx("button", { type: "button", className: "chatnode-latest", onClick: toLatest, children: format.text("latest") }), status === "live" && !hasNewer && _jsx(Announcement, { newest: messages.at(-1) })] }));
+    const look = () => (isWatched(list.current) ? measureView(list.current.closest(".chatnode-scroller"), "data-end", atLatest) : undefined);
+    const skipped = useReading(conv, root, look);
+    return (_jsxs(_Fragment, { children: [_jsxs(Scroller, { ref: scroller, label: format.text(root ? "thread" : "messages"), atLatest: atLatest, target: target, onPosition: onPosition, children: [_jsx("div", { className: "chatnode-older", children: loadOlder && _jsx("button", { type: "button", className: "chatnode-link", onClick: loadOlder, children: format.text("older") }) }), !rows.length && status !== "failed" && _jsx("p", { className: "chatnode-notice", children: format.text(status === "live" ? "noMessages" : "loading") }), _jsx("ol", { className: "chatnode-reset", ref: list, children: rows.map(({ key, ...row }) => (_jsx(Row, { ...row, conv, root, onOpenThread, oneToOne: info?.member_count === 2, targeted: !!row.seq && row.seq === target?.seq, highlighted: row.seq === highlighted }, key))) }), offline && incomplete && atLatest && _jsx("p", { className: "chatnode-notice", children: format.text("incomplete") })] }), skipped && _jsx(Skipped, { ...skipped }), away && _jsx("button", { type: "button", className: "chatnode-latest", onClick: toLatest, children: format.text("latest") }), status === "live" && !hasNewer && _jsx(Announcement, { newest: messages.at(-1) })] }));
+}
+/** Leads back to the unread messages that the reader has passed. It has a line of its own, so that it covers no message. */
+function Skipped({ count, show, markRead }) {
+    const format = useFormat();
+    return (_jsxs("div", { className: "chatnode-skipped", children: [_jsxs("button", { type: "button", className: "chatnode-link", onClick: show, children: [_jsx(Icon, { icon: "send" }), count ? format.text("newCount", { count }) : format.text("newReplies")] }), _jsxs("button", { type: "button", className: "chatnode-link", onClick: markRead, children: [_jsx(Icon, { icon: "check" }), format.text("markRead")] })] }));
 }
 /** Returns whether a person is at the page, and the list is not transparent. */
 function isWatched(list) {

@@ -4,6 +4,7 @@ import { useEffect, useLayoutEffect, useRef, useState } from "react";
 import { structureOf, threadOf } from "../message.js";
 import { isLong, onlyEmoji } from "../messages/appearance.js";
 import { webhookOf } from "../messages/author.js";
+import { mentionsUser } from "../reading.js";
 import { Attachments } from "./attachment.js";
 import { Avatar } from "./avatar.js";
 import { useComponents } from "./config.js";
@@ -68,14 +69,18 @@ function Author({ user, entry, hidden }) {
 function Content({ conv, message }) {
     const { MessageText: Text = MessageText, MessageButtons: Buttons = MessageButtons, PollOptions: Options = PollOptions } = useComponents();
     const format = useFormat();
+    const chat = useChat();
     const marks = useMarks(conv, message);
     const stored = "seq" in message ? message : undefined;
     const entry = stored?.entry;
     const source = stored?.poll?.question ?? message.text;
     const text = source && _jsx(Text, { text: source, contentType: message.content_type, marks: marks });
-    return (_jsxs(_Fragment, { children: [_jsx(Attachments, { conv: conv, message: message }), stored?.deleted && _jsx("p", { className: "chatnode-deleted", children: format.text("deleted") }), entry?.unreadable && _jsx("p", { className: "chatnode-deleted", children: format.text("encrypted") }), isLong(source) ? _jsx(Collapsible, { initiallyOpen: !!message.more, children: text }) : text, stored?.poll && _jsx(Options, { conv: conv, message: stored }), stored?.buttons && _jsx(Buttons, { conv: conv, message: stored })] }));
+    return (_jsxs(_Fragment, { children: [_jsx(Attachments, { conv: conv, message: message }), stored?.deleted && _jsx("p", { className: "chatnode-deleted", children: format.text("deleted") }), entry?.unreadable && _jsx("p", { className: "chatnode-deleted", children: format.text("encrypted") }), isLong(source) ? _jsx(Collapsible, { initiallyOpen: !!message.more || (!!entry && mentionsUser(chat, entry)), children: text }) : text, stored?.poll && _jsx(Options, { conv: conv, message: stored }), stored?.buttons && _jsx(Buttons, { conv: conv, message: stored })] }));
 }
-/** Limits the height of a long text. A streamed message starts open, so that it does not collapse while it is being read. */
+/**
+ * Limits the height of a long text. A streamed message starts open, so that it does not collapse while it is being read. So does one that
+ * mentions the user, which would otherwise become read with the mention hidden.
+ */
 function Collapsible({ initiallyOpen, children }) {
     const format = useFormat();
     const box = useRef(null);

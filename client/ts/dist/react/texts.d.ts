@@ -305,6 +305,8 @@ export declare const defaultTexts: {
     newThreadReplies?: string | undefined;
     newReplies?: string | undefined;
     newMessages?: string | undefined;
+    newCount?: Plural | undefined;
+    markRead?: string | undefined;
     archived?: string | undefined;
     allArchived?: string | undefined;
     search?: string | undefined;

@@ -39,6 +39,8 @@ export declare class CachedPages {
     want(convs: string[]): void;
     /** Returns a page without its expired messages. */
     get(key: string): Promise<CachedPage | undefined>;
+    /** Returns the page of the thread that contains a message. */
+    threadWith(conv: string, seq: number): Promise<CachedPage | undefined>;
     /** Stores a page if the user belongs to its conversation, and the storage may hold its text. Returns whether it did. */
     save(key: string, page: OfflinePage, used?: number): boolean;
     delete(key: string): Promise<void>;

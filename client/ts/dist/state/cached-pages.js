@@ -52,6 +52,15 @@ export class CachedPages {
         const page = await this.#stored(key);
         return page?.head ? page : undefined;
     }
+    /** Returns the page of the thread that contains a message. */
+    async threadWith(conv, seq) {
+        for (const [name] of await this.cache.list(`${prefix}${conv}/`)) {
+            const page = await this.get(name.slice(prefix.length));
+            if (page?.entries.some((entry) => entry.seq === seq))
+                return page;
+        }
+        return undefined;
+    }
     /** Like `get`, but also returns an emptied page, whose `head` is 0. It records that the conversation belongs in the cache. */
     async #stored(key) {
         const page = (await this.cache.get(prefix + key));

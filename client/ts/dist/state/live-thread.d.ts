@@ -17,11 +17,11 @@ export declare class LiveThread extends LiveTimeline {
     /** `of` is any message in the thread. */
     constructor(client: Client, conv: string, of: number);
     get key(): string;
+    /** The inbox does not say which thread a new reply belongs to, so any entry that the cache lacks may be one. */
+    get incomplete(): boolean;
     /** What a new reply refers to. A member who joined after the thread began may not see its first message. */
     get target(): number;
     follow(following: boolean): Promise<void>;
-    /** The inbox does not say which thread its latest unread reply belongs to. */
-    protected get latest(): number;
     protected keeps(entry: Entry): boolean;
     protected awaits({ target }: Outgoing): boolean;
     protected takeRow(row: FeedRow): void;

@@ -1,11 +1,13 @@
 import { structureOf, threadOf } from "../message.js";
 import { idleTimer } from "../retry.js";
 import { followThread, threadState } from "../threads.js";
-import { isMessage } from "./entries.js";
+import { isLiving, isMessage } from "./entries.js";
 import { LiveTimeline } from "./live-timeline.js";
 import { ThreadReadState } from "./thread-read-state.js";
 import { userGroupsOf } from "./user-groups.js";
 const retryAfter = 3000; // ms
+/** Returns what a page of a conversation has of a thread. */
+const excerptOf = (page, root) => ({ ...page, entries: page.entries.filter((entry) => entry.seq === root || threadOf(entry) === root), head: 0, more: false });
 /** The timeline of a thread: its first message, followed by the replies. */
 export class LiveThread extends LiveTimeline {
     of;
@@ -15,6 +17,7 @@ export class LiveThread extends LiveTimeline {
     following = false;
     reads = new ThreadReadState(this);
     #pagedUpTo = 0; // the server has selected the entries up to here; deleted ones no longer name their thread
+    #cachedUpTo = 0; // the page from the cache has all replies up to this entry of the conversation
     /** `of` is any message in the thread. */
     constructor(client, conv, of) {
         super(client, conv);
@@ -28,7 +31,11 @@ export class LiveThread extends LiveTimeline {
         });
     }
     get key() {
-        return `${this.id}/${this.of}`;
+        return `${this.id}/${this.root}`;
+    }
+    /** The inbox does not say which thread a new reply belongs to, so any entry that the cache lacks may be one. */
+    get incomplete() {
+        return this.cached && this.row.head > this.#cachedUpTo;
     }
     /** What a new reply refers to. A member who joined after the thread began may not see its first message. */
     get target() {
@@ -37,10 +44,6 @@ export class LiveThread extends LiveTimeline {
     async follow(following) {
         await followThread(this.client, this.id, this.of, following);
         this.#setFollowing(following);
-    }
-    /** The inbox does not say which thread its latest unread reply belongs to. */
-    get latest() {
-        return 0;
     }
     keeps(entry) {
         return entry.seq <= this.#pagedUpTo || (isMessage(entry) && threadOf(entry) === this.root);
@@ -57,13 +60,20 @@ export class LiveThread extends LiveTimeline {
     }
     /** A thread that is not cached starts from what the cached conversation has of it, so that the user can reply offline. */
     async readCache() {
-        const own = await super.readCache();
-        const page = own ?? (await this.inbox.pages?.get(this.id));
-        const message = page?.entries.find(({ seq }) => seq === this.of);
-        if (own || !page || !message)
-            return own;
-        const root = threadOf(message) || this.of;
-        return { ...page, entries: page.entries.filter((entry) => entry.seq === root || threadOf(entry) === root), head: 0, more: false };
+        const { pages } = this.inbox;
+        const conversation = await pages?.get(this.id);
+        const message = conversation?.entries.find(({ seq }) => seq === this.of);
+        const own = (await pages?.get(`${this.id}/${(message && threadOf(message)) || this.root}`)) ?? (await pages?.threadWith(this.id, this.of));
+        const page = own ?? (message && excerptOf(conversation, threadOf(message) || this.of));
+        if (!page)
+            return undefined;
+        // The conversation's page is kept more current, and its count of replies shows whether the thread has grown.
+        const root = page.entries.map(threadOf).find(Boolean) ?? this.of;
+        const counted = conversation?.entries.find(({ seq }) => seq === root);
+        const replies = page.entries.filter((entry) => entry.seq !== root && isLiving(entry)).length;
+        const hasAll = counted && (counted.note?.replies ?? 0) === replies;
+        this.#cachedUpTo = Math.max(page.head, hasAll ? conversation.head : 0);
+        return page;
     }
     read(query) {
         return super.read({ ...query, view: "thread", target: this.of });

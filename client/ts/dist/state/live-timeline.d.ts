@@ -85,8 +85,6 @@ export declare class LiveTimeline extends Observable {
     set(settings: RowSettings): Promise<void>;
     /** Returns whether an entry is a join or departure in a crowded conversation, unless the user has just caused it. */
     isNoise(entry: Entry): boolean;
-    /** The newest message that the inbox knows of, or 0. */
-    protected get latest(): number;
     /** Returns whether the log keeps an entry. Edits and reactions are applied even if it does not. */
     protected keeps(entry: Entry): boolean;
     /** Called with the entries of each page, as the server sent them. */

@@ -66,7 +66,7 @@ export declare class MessageLog extends Observable {
     insert(message: Entry): void;
     /** Applies a change for which no entry will arrive. */
     amend(change: Entry): void;
-    /** Returns the number of messages after a read position, without those that are known to be deleted. */
+    /** Returns the number of messages after a read position, without those that are known to be deleted or the user's own. */
     countAfter({ seq, msg_no }: {
         seq: number;
         msg_no: number;

@@ -125,13 +125,13 @@ export class MessageLog extends Observable {
         this.#apply(change);
         this.#notify();
     }
-    /** Returns the number of messages after a read position, without those that are known to be deleted. */
+    /** Returns the number of messages after a read position, without those that are known to be deleted or the user's own. */
     countAfter({ seq, msg_no }) {
         if (!this.newest)
             return 0;
         const later = this.newest.entries.filter((entry) => entry.seq > seq && isMessage(entry));
         const unloaded = later[0] && this.newest.low > seq + 1 ? later[0].msg_no - 1 - msg_no : 0;
-        return unloaded + later.filter(isLiving).length;
+        return unloaded + later.filter((entry) => isLiving(entry) && entry.sender !== this.self).length;
     }
     /** Returns the message count at an entry, if it is known. The newest entry may be one that is not kept. */
     messagesUpTo(seq) {

@@ -18,6 +18,8 @@ export class PageWriter {
         if (!pages)
             return;
         if (following) {
+            if (this.#owned)
+                pages.live.delete(this.#owned); // the key of a thread changes when its first message becomes known
             this.#owned = timeline.key;
             pages.live.add(this.#owned);
             this.#timer ??= setTimeout(() => this.save(), savePause);

@@ -6,6 +6,8 @@ export interface UnreadFrom {
     /** The sequence number after the user's read position. */
     seq: number;
     count: number;
+    /** There may be more than `count`, because only the loaded replies of a thread can be counted. */
+    more?: boolean;
 }
 /** The user's position in a conversation. It lasts while the timeline is open. */
 export declare class ReadState {
@@ -21,10 +23,14 @@ export declare class ReadState {
     get position(): number | undefined;
     /** The number of unread messages. */
     get count(): number;
+    /** Whether there may be more unread messages than {@link count}. */
+    get more(): boolean;
+    /** Where the unread messages begin now. */
+    get unread(): UnreadFrom;
     /** Whether the shown messages begin early enough to include the first unread one. */
     get reached(): boolean;
-    /** Whether unread messages that are not loaded may mention the user. */
-    get mayMentionUser(): boolean;
+    /** Whether unread messages that are not loaded may be addressed to the user. */
+    get mayBePersonal(): boolean;
     /** Whether the server has moved the position without a receipt, for example when the user was added. A mark then has an effect. */
     get owesReceipt(): boolean;
     /** Finds where the unread messages begin. The timeline calls it when it first has messages, and again when it has the server's row. */

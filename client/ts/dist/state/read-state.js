@@ -27,14 +27,23 @@ export class ReadState {
     get count() {
         return this.timeline.row.unread;
     }
+    /** Whether there may be more unread messages than {@link count}. */
+    get more() {
+        return false;
+    }
+    /** Where the unread messages begin now. */
+    get unread() {
+        return { seq: this.position + 1, count: this.count, ...(this.more && { more: true }) };
+    }
     /** Whether the shown messages begin early enough to include the first unread one. */
     get reached() {
         const { log: { shown, high }, row } = this.timeline;
         return !shown || shown.first || shown.low <= this.position + 1 || (!row.unread && !row.answer && row.head >= high);
     }
-    /** Whether unread messages that are not loaded may mention the user. */
-    get mayMentionUser() {
-        return !!this.timeline.row.mentions;
+    /** Whether unread messages that are not loaded may be addressed to the user. */
+    get mayBePersonal() {
+        const { direct, row: { mentions, answer = 0, read } } = this.timeline;
+        return direct || !!mentions || answer > read;
     }
     /** Whether the server has moved the position without a receipt, for example when the user was added. A mark then has an effect. */
     get owesReceipt() {

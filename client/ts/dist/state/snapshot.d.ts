@@ -52,7 +52,7 @@ export interface TimelineState {
     error?: ChatError;
     /** Whether `Timeline.jumpTo` has left the latest messages, so that `Timeline.loadNewer` finds more. */
     hasNewer?: boolean;
-    /** Whether the inbox has a newer message than the timeline. Say so while the client is offline, because `messages` then look complete. */
+    /** Whether the timeline may lack newer messages. Say so while the client is offline, because `messages` then look complete. */
     incomplete?: boolean;
     /** The user's messages that the timeline does not have yet, in the order of sending. Display them below `messages`. */
     pending?: readonly Outgoing[];
@@ -70,10 +70,11 @@ export interface TimelineState {
     events?: readonly Entry[];
     /** The messages that `Timeline.quote` has requested, by sequence number; null if one has expired or is hidden from the user. */
     quotes?: ReadonlyMap<number, TimelineMessage | null>;
-    /** Where the unread messages began when the timeline was opened, and how many there were. */
+    /** Where the unread messages began when the timeline was opened, and how many there were. With `more`, that is a lower bound. */
     unreadFrom?: {
         seq: number;
         count: number;
+        more?: boolean;
     } | null;
     /** The target of the latest `Timeline.jumpTo`, once it is loaded. Each jump creates a new object. */
     focus?: {

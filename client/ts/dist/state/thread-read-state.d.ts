@@ -6,7 +6,8 @@ export declare class ThreadReadState extends ReadState {
     protected readonly timeline: LiveThread;
     get position(): number | undefined;
     get count(): number;
-    get mayMentionUser(): boolean;
+    get more(): boolean;
+    get mayBePersonal(): boolean;
     get owesReceipt(): boolean;
     /** Takes the server's position. */
     take(position: number): void;

@@ -10,10 +10,15 @@ export class ThreadReadState extends ReadState {
         return this.#stored && Math.max(this.#stored, this.#seen);
     }
     get count() {
+        const { log, me } = this.timeline;
         const read = this.position ?? Infinity;
-        return this.timeline.log.newest?.entries.filter((entry) => entry.seq > read && isLiving(entry)).length ?? 0;
+        return log.newest?.entries.filter((entry) => entry.seq > read && isLiving(entry) && entry.sender !== me).length ?? 0;
     }
-    get mayMentionUser() {
+    get more() {
+        const { newest } = this.timeline.log;
+        return !!newest && !newest.first && newest.low > this.position + 1;
+    }
+    get mayBePersonal() {
         return true;
     }
     get owesReceipt() {
@@ -24,9 +29,8 @@ export class ThreadReadState extends ReadState {
         this.#stored = position;
     }
     locate() {
-        const { count } = this;
-        if (count)
-            this.from ??= { seq: this.position + 1, count };
+        if (this.count)
+            this.from ??= this.unread;
     }
     /** The position is sent once the inbox shows unread replies. */
     mark(seq) {

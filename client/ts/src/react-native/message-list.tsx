@@ -9,7 +9,7 @@ import type { TimelineRow } from "../react/use-rows.js";
 import { useThread } from "../react/use-timeline.js";
 import type { TimelineMessage } from "../state/snapshot.js";
 import { useComponents } from "./config.js";
-import { IconButton, Label, layout, MenuItem, Notice } from "./controls.js";
+import { IconButton, Label, layout, MenuItem, Notice, TextButton } from "./controls.js";
 import { useVisible } from "./device.js";
 import { SystemMessage } from "./message-parts.js";
 import { Message, type MessageProps } from "./message.js";
@@ -48,7 +48,7 @@ function Rows({ conv, root, onOpenThread }: MessageListProps & { root: number })
   const offline = useConnection().phase !== "online";
   const scroller = useRef<Scroller>(null);
   const { rows, target, highlighted, atLatest, away, onPosition, toLatest } = useRowWindow(conv, root, () => scroller.current?.pin(), rowsMax);
-  useReading(conv, root, () => (visible && !hasOverlay() ? scroller.current?.look() : undefined));
+  const skipped = useReading(conv, root, () => (visible && !hasOverlay() ? scroller.current?.look() : undefined));
   const renderRow = ({ key, ...row }: TimelineRow) => (
     <Row key={key} {...row} {...{ conv, root, onOpenThread }} oneToOne={info?.member_count === 2} highlighted={row.seq === highlighted} />
   );
@@ -56,6 +56,12 @@ function Rows({ conv, root, onOpenThread }: MessageListProps & { root: number })
     <View style={layout.fill}>
       <Notice text={!rows.length && status !== "failed" && format.text(status === "live" ? "noMessages" : "loading")} />
       <Scroller ref={scroller} label={format.text(root ? "thread" : "messages")} {...{ rows, target, atLatest, renderRow, onPosition }} />
+      {skipped && (
+        <View style={[layout.row, styles.skipped]}>
+          <TextButton label={skipped.count ? format.text("newCount", { count: skipped.count }) : format.text("newReplies")} onPress={skipped.show} />
+          <TextButton label={format.text("markRead")} onPress={skipped.markRead} />
+        </View>
+      )}
       <Notice text={offline && incomplete && format.text("incomplete")} />
       {away && <View style={styles.latest}><IconButton primary icon="down" label={format.text("latest")} onPress={toLatest} /></View>}
       {visible && status === "live" && !hasNewer && <Announcement newest={messages.at(-1)} />}
@@ -88,6 +94,7 @@ function Announcement({ newest }: { newest: TimelineMessage | undefined }): null
 const styles = /* @__PURE__ */ StyleSheet.create({
   typing: { minHeight: 18, paddingHorizontal: 16 },
   latest: { position: "absolute", end: 12, bottom: 8 },
+  skipped: { paddingStart: 8, paddingEnd: 64 }, // leaves room for the button that goes to the latest message
   marker: { paddingHorizontal: 12, paddingVertical: 6 },
   line: { flex: 1, height: 1 },
 });

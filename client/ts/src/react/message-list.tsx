@@ -4,13 +4,14 @@ import { isUserActive } from "../activity.js";
 import { measureView } from "../reading.js";
 import type { TimelineMessage } from "../state/snapshot.js";
 import { useComponents } from "./config.js";
+import { Icon } from "./icon-button.js";
 import { Message, type MessageProps } from "./message.js";
 import { useTypingText } from "./names.js";
 import { useConnection } from "./provider.js";
 import { Scroller } from "./scroller.js";
 import { useFeature, useFormat } from "./settings.js";
 import { SystemMessage } from "./system-message.js";
-import { useReading } from "./use-reading.js";
+import { useReading, type SkippedMessages } from "./use-reading.js";
 import { useAnnouncement, useRowWindow } from "./use-row-window.js";
 import type { TimelineRow } from "./use-rows.js";
 import { useThread, type TimelineView } from "./use-timeline.js";
@@ -52,7 +53,8 @@ function Rows({ conv, root, onOpenThread, timeline }: MessageListProps & { root:
   const scroller = useRef<Scroller>(null);
   const list = useRef<HTMLOListElement>(null);
   const { rows, target, highlighted, atLatest, away, onPosition, toLatest, loadOlder } = useRowWindow(conv, root, () => scroller.current!.pin());
-  useReading(conv, root, () => (isWatched(list.current) ? measureView(list.current.closest(".chatnode-scroller"), "data-end", atLatest) : undefined));
+  const look = () => (isWatched(list.current) ? measureView(list.current.closest(".chatnode-scroller"), "data-end", atLatest) : undefined);
+  const skipped = useReading(conv, root, look);
   return (
     <>
       <Scroller ref={scroller} label={format.text(root ? "thread" : "messages")} atLatest={atLatest} target={target} onPosition={onPosition}>
@@ -70,9 +72,23 @@ function Rows({ conv, root, onOpenThread, timeline }: MessageListProps & { root:
         </ol>
         {offline && incomplete && atLatest && <p className="chatnode-notice">{format.text("incomplete")}</p>}
       </Scroller>
+      {skipped && <Skipped {...skipped} />}
       {away && <button type="button" className="chatnode-latest" onClick={toLatest}>{format.text("latest")}</button>}
       {status === "live" && !hasNewer && <Announcement newest={messages.at(-1)} />}
     </>
+  );
+}
+
+/** Leads back to the unread messages that the reader has passed. It has a line of its own, so that it covers no message. */
+function Skipped({ count, show, markRead }: SkippedMessages): ReactElement {
+  const format = useFormat();
+  return (
+    <div className="chatnode-skipped">
+      <button type="button" className="chatnode-link" onClick={show}>
+        <Icon icon="send" />{count ? format.text("newCount", { count }) : format.text("newReplies")}
+      </button>
+      <button type="button" className="chatnode-link" onClick={markRead}><Icon icon="check" />{format.text("markRead")}</button>
+    </div>
   );
 }
 

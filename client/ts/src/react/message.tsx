@@ -4,6 +4,7 @@ import type { ChatError } from "../errors.js";
 import { structureOf, threadOf, type Outgoing } from "../message.js";
 import { isLong, onlyEmoji } from "../messages/appearance.js";
 import { webhookOf } from "../messages/author.js";
+import { mentionsUser } from "../reading.js";
 import type { Noted } from "../state/entries.js";
 import type { TimelineMessage } from "../state/snapshot.js";
 import { Attachments } from "./attachment.js";
@@ -122,6 +123,7 @@ function Author({ user, entry, hidden }: { user: string; entry: Noted | undefine
 function Content({ conv, message }: Pick<MessageProps, "conv" | "message">): ReactElement {
   const { MessageText: Text = MessageText, MessageButtons: Buttons = MessageButtons, PollOptions: Options = PollOptions } = useComponents();
   const format = useFormat();
+  const chat = useChat();
   const marks = useMarks(conv, message);
   const stored = "seq" in message ? message : undefined;
   const entry: Noted | undefined = stored?.entry;
@@ -132,14 +134,17 @@ function Content({ conv, message }: Pick<MessageProps, "conv" | "message">): Rea
       <Attachments conv={conv} message={message} />
       {stored?.deleted && <p className="chatnode-deleted">{format.text("deleted")}</p>}
       {entry?.unreadable && <p className="chatnode-deleted">{format.text("encrypted")}</p>}
-      {isLong(source) ? <Collapsible initiallyOpen={!!message.more}>{text}</Collapsible> : text}
+      {isLong(source) ? <Collapsible initiallyOpen={!!message.more || (!!entry && mentionsUser(chat, entry))}>{text}</Collapsible> : text}
       {stored?.poll && <Options conv={conv} message={stored} />}
       {stored?.buttons && <Buttons conv={conv} message={stored} />}
     </>
   );
 }
 
-/** Limits the height of a long text. A streamed message starts open, so that it does not collapse while it is being read. */
+/**
+ * Limits the height of a long text. A streamed message starts open, so that it does not collapse while it is being read. So does one that
+ * mentions the user, which would otherwise become read with the mention hidden.
+ */
 function Collapsible({ initiallyOpen, children }: { initiallyOpen: boolean; children: ReactNode }): ReactElement {
   const format = useFormat();
   const box = useRef<HTMLDivElement>(null);

@@ -77,6 +77,15 @@ export class CachedPages {
     return page?.head ? page : undefined;
   }
 
+  /** Returns the page of the thread that contains a message. */
+  async threadWith(conv: string, seq: number): Promise<CachedPage | undefined> {
+    for (const [name] of await this.cache.list(`${prefix}${conv}/`)) {
+      const page = await this.get(name.slice(prefix.length));
+      if (page?.entries.some((entry) => entry.seq === seq)) return page;
+    }
+    return undefined;
+  }
+
   /** Like `get`, but also returns an emptied page, whose `head` is 0. It records that the conversation belongs in the cache. */
   async #stored(key: string): Promise<CachedPage | undefined> {
     const page = (await this.cache.get(prefix + key)) as CachedPage | undefined;

@@ -4,12 +4,16 @@ import type { Entry, FeedRow } from "../protocol.js";
 import { idleTimer } from "../retry.js";
 import { followThread, threadState } from "../threads.js";
 import type { OfflinePage } from "./cached-pages.js";
-import { isMessage, type NotedPage } from "./entries.js";
+import { isLiving, isMessage, type NotedPage } from "./entries.js";
 import { LiveTimeline } from "./live-timeline.js";
 import { ThreadReadState } from "./thread-read-state.js";
 import { userGroupsOf } from "./user-groups.js";
 
 const retryAfter = 3000; // ms
+
+/** Returns what a page of a conversation has of a thread. */
+const excerptOf = (page: OfflinePage, root: number): OfflinePage =>
+  ({ ...page, entries: page.entries.filter((entry) => entry.seq === root || threadOf(entry) === root), head: 0, more: false });
 
 /** The timeline of a thread: its first message, followed by the replies. */
 export class LiveThread extends LiveTimeline {
@@ -20,6 +24,7 @@ export class LiveThread extends LiveTimeline {
   override readonly reads: ThreadReadState = new ThreadReadState(this);
 
   #pagedUpTo = 0; // the server has selected the entries up to here; deleted ones no longer name their thread
+  #cachedUpTo = 0; // the page from the cache has all replies up to this entry of the conversation
 
   /** `of` is any message in the thread. */
   constructor(
@@ -37,7 +42,12 @@ export class LiveThread extends LiveTimeline {
   }
 
   override get key(): string {
-    return `${this.id}/${this.of}`;
+    return `${this.id}/${this.root}`;
+  }
+
+  /** The inbox does not say which thread a new reply belongs to, so any entry that the cache lacks may be one. */
+  override get incomplete(): boolean {
+    return this.cached && this.row.head > this.#cachedUpTo;
   }
 
   /** What a new reply refers to. A member who joined after the thread began may not see its first message. */
@@ -48,11 +58,6 @@ export class LiveThread extends LiveTimeline {
   async follow(following: boolean): Promise<void> {
     await followThread(this.client, this.id, this.of, following);
     this.#setFollowing(following);
-  }
-
-  /** The inbox does not say which thread its latest unread reply belongs to. */
-  protected override get latest(): number {
-    return 0;
   }
 
   protected override keeps(entry: Entry): boolean {
@@ -72,12 +77,20 @@ export class LiveThread extends LiveTimeline {
 
   /** A thread that is not cached starts from what the cached conversation has of it, so that the user can reply offline. */
   protected override async readCache(): Promise<OfflinePage | undefined> {
-    const own = await super.readCache();
-    const page = own ?? (await this.inbox.pages?.get(this.id));
-    const message = page?.entries.find(({ seq }) => seq === this.of);
-    if (own || !page || !message) return own;
-    const root = threadOf(message) || this.of;
-    return { ...page, entries: page.entries.filter((entry) => entry.seq === root || threadOf(entry) === root), head: 0, more: false };
+    const { pages } = this.inbox;
+    const conversation = await pages?.get(this.id);
+    const message = conversation?.entries.find(({ seq }) => seq === this.of);
+    const own = (await pages?.get(`${this.id}/${(message && threadOf(message)) || this.root}`)) ?? (await pages?.threadWith(this.id, this.of));
+    const page = own ?? (message && excerptOf(conversation!, threadOf(message) || this.of));
+    if (!page) return undefined;
+
+    // The conversation's page is kept more current, and its count of replies shows whether the thread has grown.
+    const root = page.entries.map(threadOf).find(Boolean) ?? this.of;
+    const counted = conversation?.entries.find(({ seq }) => seq === root);
+    const replies = page.entries.filter((entry) => entry.seq !== root && isLiving(entry)).length;
+    const hasAll = counted && (counted.note?.replies ?? 0) === replies;
+    this.#cachedUpTo = Math.max(page.head, hasAll ? conversation!.head : 0);
+    return page;
   }
 
   protected override read(query: HistoryOptions): Promise<NotedPage> {

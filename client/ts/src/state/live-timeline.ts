@@ -119,7 +119,7 @@ export class LiveTimeline extends Observable {
 
   /** Whether the inbox knows of a message that the log lacks. Without a connection, that lasts. */
   get incomplete(): boolean {
-    return this.status !== "failed" && !!this.log.newest && this.latest > this.log.high;
+    return this.status !== "failed" && !!this.log.newest && (this.row.last?.seq ?? 0) > this.log.high;
   }
 
   /** Returns a quoted message, null if it is gone, or undefined while it is being read. */
@@ -248,11 +248,6 @@ export class LiveTimeline extends Observable {
   /** Returns whether an entry is a join or departure in a crowded conversation, unless the user has just caused it. */
   isNoise(entry: Entry): boolean {
     return movesOthers(entry, this.me) && this.crowded && !(entry.sender === this.me && entry.seq > (this.#subscribedAfter ?? Infinity));
-  }
-
-  /** The newest message that the inbox knows of, or 0. */
-  protected get latest(): number {
-    return this.row.last?.seq ?? 0;
   }
 
   /** Returns whether the log keeps an entry. Edits and reactions are applied even if it does not. */

@@ -22,6 +22,7 @@ export class PageWriter {
     const { pages, timeline } = this;
     if (!pages) return;
     if (following) {
+      if (this.#owned) pages.live.delete(this.#owned); // the key of a thread changes when its first message becomes known
       this.#owned = timeline.key;
       pages.live.add(this.#owned);
       this.#timer ??= setTimeout(() => this.save(), savePause);

@@ -13,6 +13,8 @@ export interface UnreadFrom {
   /** The sequence number after the user's read position. */
   seq: number;
   count: number;
+  /** There may be more than `count`, because only the loaded replies of a thread can be counted. */
+  more?: boolean;
 }
 
 /** The user's position in a conversation. It lasts while the timeline is open. */
@@ -43,15 +45,26 @@ export class ReadState {
     return this.timeline.row.unread;
   }
 
+  /** Whether there may be more unread messages than {@link count}. */
+  get more(): boolean {
+    return false;
+  }
+
+  /** Where the unread messages begin now. */
+  get unread(): UnreadFrom {
+    return { seq: this.position! + 1, count: this.count, ...(this.more && { more: true }) };
+  }
+
   /** Whether the shown messages begin early enough to include the first unread one. */
   get reached(): boolean {
     const { log: { shown, high }, row } = this.timeline;
     return !shown || shown.first || shown.low <= this.position! + 1 || (!row.unread && !row.answer && row.head >= high);
   }
 
-  /** Whether unread messages that are not loaded may mention the user. */
-  get mayMentionUser(): boolean {
-    return !!this.timeline.row.mentions;
+  /** Whether unread messages that are not loaded may be addressed to the user. */
+  get mayBePersonal(): boolean {
+    const { direct, row: { mentions, answer = 0, read } } = this.timeline;
+    return direct || !!mentions || answer > read;
   }
 
   /** Whether the server has moved the position without a receipt, for example when the user was added. A mark then has an effect. */

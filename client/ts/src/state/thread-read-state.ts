@@ -15,11 +15,17 @@ export class ThreadReadState extends ReadState {
   }
 
   override get count(): number {
+    const { log, me } = this.timeline;
     const read = this.position ?? Infinity;
-    return this.timeline.log.newest?.entries.filter((entry) => entry.seq > read && isLiving(entry)).length ?? 0;
+    return log.newest?.entries.filter((entry) => entry.seq > read && isLiving(entry) && entry.sender !== me).length ?? 0;
   }
 
-  override get mayMentionUser(): boolean {
+  override get more(): boolean {
+    const { newest } = this.timeline.log;
+    return !!newest && !newest.first && newest.low > this.position! + 1;
+  }
+
+  override get mayBePersonal(): boolean {
     return true;
   }
 
@@ -33,8 +39,7 @@ export class ThreadReadState extends ReadState {
   }
 
   override locate(): void {
-    const { count } = this;
-    if (count) this.from ??= { seq: this.position! + 1, count };
+    if (this.count) this.from ??= this.unread;
   }
 
   /** The position is sent once the inbox shows unread replies. */

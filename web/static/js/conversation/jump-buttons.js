@@ -16,11 +16,12 @@ export const JumpToLatest = ({ newCount, onClick }) =>
 export function JumpToUnread({ reads, mentioned, at }) {
   const markRead = t("notifications.markRead");
   const goBack = () => {
-    reads.from = { seq: Number(reads.position) + 1, count: reads.count };
+    reads.from = reads.unread;
     at.current.go(reads.from.seq, true);
   };
+  const label = reads.more ? t("conversation.newReplies") : t("conversation.newCount", { count: reads.count });
   return reads.count > 0 && html`<div class="jumpup"><button onClick=${goBack}>
-      <${Icon} name="up" s />${t("conversation.newCount", { count: reads.count })}${mentioned && html`<${Icon} name="at" s label=${t("list.mentioned")} />`}
+      <${Icon} name="up" s />${label}${mentioned && html`<${Icon} name="at" s label=${t("list.mentioned")} />`}
     </button><button aria-label=${markRead} title=${markRead} onClick=${() => reads.markAll()}><${Icon} name="check" s /></button></div>`;
 }
 

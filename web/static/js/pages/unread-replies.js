@@ -17,5 +17,5 @@ import { threadState } from "../../sdk/threads.js";
 export async function readUnreadReplies(client, conv, latest, limit) {
   const { unread_from: first = latest } = await threadState(client, conv, latest);
   const { entries, more } = await readPage(client, conv, { view: "thread", target: latest, after: first - 1, limit });
-  return { entries: entries.filter(isLiving), upTo: entries.at(-1)?.seq ?? latest, more: !!more };
+  return { entries: entries.filter((reply) => isLiving(reply) && reply.sender !== client.user), upTo: entries.at(-1)?.seq ?? latest, more: !!more };
 }

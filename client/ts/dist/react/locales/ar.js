@@ -17,6 +17,15 @@ export const texts = {
     "newThreadReplies": "ردود جديدة في سلسلة",
     "newReplies": "ردود جديدة",
     "newMessages": "رسائل جديدة",
+    "newCount": {
+        "zero": "لا رسائل جديدة",
+        "one": "رسالة جديدة",
+        "two": "رسالتان جديدتان",
+        "few": "{count} رسائل جديدة",
+        "many": "{count} رسالة جديدة",
+        "other": "{count} رسالة جديدة"
+    },
+    "markRead": "تمييز كمقروءة",
     "archived": "المؤرشفة",
     "allArchived": "جميع محادثاتك مؤرشفة.",
     "search": "بحث",

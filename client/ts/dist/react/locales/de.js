@@ -17,6 +17,11 @@ export const texts = {
     "newThreadReplies": "Neue Antworten in einem Thread",
     "newReplies": "Neue Antworten",
     "newMessages": "Neue Nachrichten",
+    "newCount": {
+        "one": "{count} neu",
+        "other": "{count} neu"
+    },
+    "markRead": "Als gelesen markieren",
     "archived": "Archiv",
     "allArchived": "Alle deine Unterhaltungen sind archiviert.",
     "search": "Suchen",

@@ -17,6 +17,12 @@ export const texts = {
     "newThreadReplies": "Respuestas nuevas en un hilo",
     "newReplies": "Respuestas nuevas",
     "newMessages": "Mensajes nuevos",
+    "newCount": {
+        "one": "{count} nuevo",
+        "many": "{count} nuevos",
+        "other": "{count} nuevos"
+    },
+    "markRead": "Marcar como leído",
     "archived": "Archivados",
     "allArchived": "Todas tus conversaciones están archivadas.",
     "search": "Buscar",

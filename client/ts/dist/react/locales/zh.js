@@ -17,6 +17,10 @@ export const texts = {
     "newThreadReplies": "话题中有新回复",
     "newReplies": "新回复",
     "newMessages": "新消息",
+    "newCount": {
+        "other": "{count} 条新消息"
+    },
+    "markRead": "标为已读",
     "archived": "已归档",
     "allArchived": "你的所有会话都已归档。",
     "search": "搜索",

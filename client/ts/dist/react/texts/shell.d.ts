@@ -19,6 +19,8 @@ export declare const shellTexts: {
     newThreadReplies: string;
     newReplies: string;
     newMessages: string;
+    newCount: Plural;
+    markRead: string;
     archived: string;
     allArchived: string;
     search: string;

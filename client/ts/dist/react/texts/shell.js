@@ -18,6 +18,8 @@ export const shellTexts = {
     newThreadReplies: "New replies in a thread",
     newReplies: "New replies",
     newMessages: "New messages",
+    newCount: { one: "{count} new", other: "{count} new" },
+    markRead: "Mark as read",
     archived: "Archived",
     allArchived: "All your conversations are archived.",
     search: "Search",
