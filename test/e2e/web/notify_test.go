@@ -154,7 +154,7 @@ func answersStay(ann *subscriber, say func(client.Message) chat.Seq) {
 
 	call[bool](ann.person, "press", mentionsLink, "")
 	call[string](ann.person, "says", ".hits", "@all down")
-	if hit := call[string](ann.person, "says", ".hits button", "An electric one"); !strings.Contains(hit, "tea") {
+	if hit := call[string](ann.person, "says", ".inbox-group", "An electric one"); !strings.Contains(hit, "tea") {
 		ann.t.Errorf("the answer is listed as %q, without its conversation", hit)
 	}
 	accessible(ann.person)

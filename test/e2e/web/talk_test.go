@@ -19,12 +19,18 @@ import (
 // post calls a route as user.
 func post(t *testing.T, c *clustertest.Cluster, n *clustertest.Node, user, path, id string, body any) {
 	t.Helper()
+	sendJSON(t, c, n, http.MethodPost, user, path, id, body)
+}
+
+// sendJSON is like post for any method.
+func sendJSON(t *testing.T, c *clustertest.Cluster, n *clustertest.Node, method, user, path, id string, body any) {
+	t.Helper()
 	data, err := json.Marshal(body)
 	if err != nil {
 		t.Fatal(err)
 	}
 	clustertest.Until(t, path, func() error {
-		r, err := http.NewRequestWithContext(t.Context(), http.MethodPost, n.URL()+path, bytes.NewReader(data))
+		r, err := http.NewRequestWithContext(t.Context(), method, n.URL()+path, bytes.NewReader(data))
 		if err != nil {
 			return err
 		}

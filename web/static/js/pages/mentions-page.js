@@ -1,58 +1,119 @@
-// What mentions the user, in all conversations, below the unread answers in the threads that they follow.
-import { html, useEffect, useState } from "../ui/view.js";
-import { withNotes } from "../../sdk/state/entries.js";
+// The inbox: the unread mentions and replies in followed threads by conversation, above the mentions that the user has read.
+import { html, useEffect, useLayoutEffect, useRef, useState } from "../ui/view.js";
+import { addressedOf, addressedTotalOf } from "../../sdk/notify.js";
 import { t } from "../i18n/translate.js";
+import { InboxGroup } from "../inbox/group.js";
+import { markAllItems } from "../inbox/items.js";
+import { InboxStore, otherChangesEvery } from "../inbox/store.js";
+import { useChanges } from "../lib/observable.js";
 import { keyOfHit, SearchResults } from "../search/results.js";
 import { useFound } from "../search/use-found.js";
-import { caveatOf, says } from "../search/use-search.js";
+import { caveatOf } from "../search/use-search.js";
 import { addressOf } from "../shell/links.js";
+import { FormDialog } from "../ui/dialog.js";
+import { memoryOf } from "./memory.js";
 import { EmptyPage, Page, Problem } from "./page.js";
 import { useStableOrder } from "./use-stable-order.js";
 
-const roomsMax = 20; // whose answers are read, the newest first; the others follow as these are read
-const hitsMax = 20; // of one private conversation
+/** @import { FeedRow } from "../../sdk/index.js" */
+/** @import { Model } from "../state/model.js" */
+/** @import { PageProps } from "./page.js" */
 
-/** The newest unread answer of each thread, the newest first. @param {import("../state/model.js").Model} model */
-function useAnswers(model) {
-  const [answers, setAnswers] = useState([]);
-  const rooms = model.list().filter(({ row }) => row.answer).slice(0, roomsMax);
+const groupsMore = 10; // conversations whose items are loaded at a time
+
+/** Keeps the items of the given conversations current. @param {Model} model @param {FeedRow[]} rows @param {boolean} paused @returns {InboxStore} */
+function useStore(model, rows, paused) {
+  const store = (memoryOf(model).inbox ??= new InboxStore(model));
+  useChanges(store);
+  useEffect(() => void (paused || store.follow(rows)));
   useEffect(() => {
-    let current = true;
-    const read = async ({ id }) => withNotes(await model.client.history(id, { view: "answers" })).map((entry) => ({ ...entry, conv: id }));
-    Promise.all(rooms.map((room) => read(room).catch(() => []))).then((all) => current && setAnswers(all.flat().sort((a, b) => b.time - a.time)));
-    return () => (current = false);
-  }, [rooms.map(({ id, row }) => `${id} ${row.answer} ${row.threads} ${row.read}`).join()]);
-  return answers;
+    const timer = setInterval(() => store.changed(), otherChangesEvery);
+    return () => clearInterval(timer);
+  }, [store]);
+  return store;
 }
 
-/** The service searches no private conversation, so the device looks into those with unread mentions. */
-async function withPrivate(model, page) {
-  const rooms = model.list().filter((room) => room.private && room.row.mentions).slice(0, roomsMax);
-  const read = ({ id, row }) => {
-    const limit = row.threads || row.here ? hitsMax : Math.min(row.mentions, hitsMax); // thread replies and @here are found, but not counted
-    return model.client.mentions({ conv: id, limit }).then(({ hits }) => hits.filter(({ seq }) => seq > (row.read ?? 0)), () => null);
+/**
+ * When a button that marks items has disappeared with them, focuses the one that has taken its place. Returns the function that is told
+ * about a press.
+ * @param {{current: any}} list
+ */
+function useFocusSuccessor(list) {
+  const pressed = useRef();
+  const buttons = () => [...(list.current?.querySelectorAll(".mark-item") ?? [])];
+  useLayoutEffect(() => {
+    const { button, page, index } = pressed.current ?? {};
+    if (!button || button.isConnected) return;
+    pressed.current = undefined;
+    (buttons()[index] ?? buttons().at(-1) ?? page.querySelector("h2")).focus();
+  });
+  return (/** @type {Element} */ button) => {
+    const index = buttons().filter((other) => other.compareDocumentPosition(button) & Node.DOCUMENT_POSITION_FOLLOWING).length;
+    pressed.current = { button, index, page: button.closest(".main-page") };
   };
-  const own = await Promise.all(rooms.map(read));
-  return { ...page, partial: page.partial || own.includes(null), hits: [...own.flatMap((hits) => hits ?? []), ...page.hits].sort((a, b) => b.time - a.time) };
 }
 
-/** @param {import("./page.js").PageProps} props */
+/** Asks before it empties the inbox. What arrives meanwhile stays unread. @param {{model: Model, rows: FeedRow[], onClose: () => void}} props */
+function MarkAll({ model, rows, onClose }) {
+  const run = async () => {
+    const failures = [];
+    for (const row of rows) {
+      await markAllItems(model.client, row).catch((error) => failures.push(error));
+      if (failures.length && !model.client.current) break; // each request would wait for its own timeout
+    }
+    if (failures.length) throw failures[0];
+  };
+  return html`<${FormDialog} title=${t("inbox.markAllTitle")} button=${t("unread.markAll")} run=${run} onClose=${onClose}>
+    <p class="soft">${t("inbox.markAllWarning", { number: addressedTotalOf(rows) })}</p><//>`;
+}
+
+/** The mentions that the user has read. @param {Pick<PageProps, "model" | "open" | "selected"> & {store: InboxStore, total: number, omit?: string}} props */
+function Earlier({ model, store, total, omit, open, selected }) {
+  // A mention that the user reads at once never changes the total.
+  const news = [total, model.open?.row.read].join();
+  const [found, more, retry] = useFound(model, (before) => model.client.mentions({ before }), "mentions", { news, remember: "mentions" });
+  const entries = found?.hits.filter((hit) => store.isRead(hit) && keyOfHit(hit) !== omit) ?? [];
+  const onPick = (/** @type {{conv: string, seq: number}} */ hit) => open(addressOf(hit.conv, hit.seq), keyOfHit(hit));
+  return html`<${Problem} text=${found && caveatOf(found)} onRetry=${retry} />
+    ${(entries.length > 0 || (more && !total)) && html`<h3>${t("inbox.earlier")}</h3>
+      ${model.list().some((room) => room.private) && html`<p class="soft scope-note">${t("pages.encryptedMentions")}</p>`}
+      <${SearchResults} where ...${{ model, entries, selected, onPick }} onMore=${more} />`}`;
+}
+
+/** @param {PageProps} props */
 export function MentionsPage({ model, place, go, open, selected }) {
-  const rooms = model.list();
-  // An answer in a thread may mention the user, too, and is not counted in `mentions`.
-  const news = rooms.reduce((sum, { row }) => sum + (row.mentions ?? 0) + (row.answer ?? 0), 0);
-  const read = (before) => model.client.mentions({ before }).then((page) => (before ? page : withPrivate(model, page)));
-  const [found, more, retry] = useFound(model, read, "mentions", { news, remember: "mentions" });
-  const answers = useStableOrder(useAnswers(model), keyOfHit, { hold: !!selected, keep: true });
-  const hits = found?.hits.filter((hit) => !answers.some(({ conv, seq }) => conv === hit.conv && seq === hit.seq)) ?? [];
-  const problem = found && caveatOf(found);
-  const onPick = (hit) => open(hit.only ? addressOf(hit.conv, "thread", hit.seq) : addressOf(hit.conv, hit.seq), keyOfHit(hit));
-  const list = (entries, onMore) => html`<${SearchResults} where ...${{ model, entries, selected, onPick, onMore }} />`;
-  return html`<${Page} model=${model} place=${place} selected=${selected} title=${t("list.filterMentions")} onClose=${() => go("/")}>
-    <${Problem} text=${problem} onRetry=${retry} />
-    ${rooms.some((room) => room.private) && html`<p class="soft scope-note">${t("pages.encryptedMentions")}</p>`}
-    ${answers.length > 0 && html`<h3>${t("conversation.newReplies")}</h3>${list(answers)}${hits.length > 0 && html`<h3>${t("list.filterMentions")}</h3>`}`}
-    ${(hits.length > 0 || more) && list(hits, more)}
-    ${!hits.length && !answers.length && !problem && !model.status.interrupted &&
-      html`<${EmptyPage} icon="at" text=${found ? says(found, t("list.noMentions")) : t("common.loading")} />`}<//>`;
+  const memory = memoryOf(model);
+  const [extent, setExtent] = useState((place.returned && memory.inboxExtent) || groupsMore);
+  memory.inboxExtent = extent;
+  const [marking, setMarking] = useState(/** @type {FeedRow[] | null} */ (null));
+  const waiting = model.list().filter(({ row }) => addressedOf(row));
+  const total = addressedTotalOf(waiting.map(({ row }) => row));
+
+  // The conversation of an item that was opened while it was unread stays, so that nothing moves under the user.
+  const picked = useRef();
+  const pick = (/** @type {string} */ address, /** @type {string} */ item) => {
+    picked.current = item;
+    open(address, item);
+  };
+  const held = selected && selected === picked.current ? model.open : null;
+  const rooms = useStableOrder(held ? [...waiting, held] : waiting, ({ id }) => id, { hold: true });
+  const shown = rooms.slice(0, extent);
+  // While all are marked, each conversation would make room for another one, whose items would be loaded only to disappear.
+  const store = useStore(model, shown.map(({ row }) => row).filter(addressedOf), !!marking);
+  const list = useRef();
+  const onMarked = useFocusSuccessor(list);
+
+  const coversOthers = shown.some(({ row }) => row.mentions && row.unread > 1);
+  const known = model.loaded || model.status.interrupted;
+  const action = total > 0 && html`<button class="btn s" onClick=${() => setMarking(waiting.map(({ row }) => row))}>${t("unread.markAll")}</button>`;
+  return html`<${Page} model=${model} place=${place} selected=${selected} title=${t("list.filterMentions")} action=${action}
+    sub=${total > 0 ? t("conversation.newCount", { count: total }) : ""} onClose=${() => go("/")}>
+    ${coversOthers && html`<p class="soft scope-note">${t("inbox.coversEarlier")}</p>`}
+    ${shown.length > 0
+      ? html`<ol class="inbox" ref=${list}>${shown.map((room) =>
+        html`<${InboxGroup} key=${room.id} ...${{ model, room, store, selected, onMarked }} open=${pick} />`)}</ol>`
+      : html`<div class="inbox-empty"><${EmptyPage} icon="check" text=${known ? t("inbox.empty") : t("common.loading")} /></div>`}
+    ${rooms.length > extent && html`<button class="btn bare" onClick=${() => setExtent(extent + groupsMore)}>${t("common.showMore")}</button>`}
+    <${Earlier} ...${{ model, store, total, open, selected }} omit=${held ? selected : undefined} />
+    ${marking && html`<${MarkAll} model=${model} rows=${marking} onClose=${() => setMarking(null)} />`}<//>`;
 }
