@@ -15,7 +15,7 @@ var pairs = []struct {
 	front, back string
 	least       float64
 }{
-	{"ink soft cobalt", "wall panel face mine hover pick", 4.5},
+	{"ink soft cobalt", "wall panel face mine hover pick warn-bg", 4.5},
 	{"ink", "marker ok-bg warn-bg bad-bg", 4.5},
 	{"on-fill", "fill", 4.5},
 	{"ok", "panel face wall ok-bg", 4.5},
@@ -23,8 +23,8 @@ var pairs = []struct {
 	{"bad", "panel face wall bad-bg", 4.5},
 	{"edge", "face panel wall", 3},
 	{"fill", "face panel", 3},
-	{"g0-fg", "g0-bg face wall", 4.5}, {"g1-fg", "g1-bg face wall", 4.5}, {"g2-fg", "g2-bg face wall", 4.5},
-	{"g3-fg", "g3-bg face wall", 4.5}, {"g4-fg", "g4-bg face wall", 4.5}, {"g5-fg", "g5-bg face wall", 4.5},
+	{"g0-fg", "g0-bg face wall warn-bg", 4.5}, {"g1-fg", "g1-bg face wall warn-bg", 4.5}, {"g2-fg", "g2-bg face wall warn-bg", 4.5},
+	{"g3-fg", "g3-bg face wall warn-bg", 4.5}, {"g4-fg", "g4-bg face wall warn-bg", 4.5}, {"g5-fg", "g5-bg face wall warn-bg", 4.5},
 }
 
 func TestContrast(t *testing.T) {

@@ -15,11 +15,12 @@ var chunks = map[string][]string{
 	// Frequently used components, which are downloaded as soon as the page is idle.
 	"js/lazy/everyday.js": {
 		"composer/attached-urls.js", "composer/autocomplete.js", "composer/draft-context.js", "composer/formatting.js", "composer/hints.js",
-		"conversation/activity.js", "conversation/closed-notice.js", "conversation/empty-state.js", "conversation/history-button.js",
+		"conversation/activity.js", "conversation/closed-notice.js", "conversation/empty-state.js", "conversation/history-alert.js",
 		"commands/runner.js", "composer/stacking.js", "conversation/guest-notice.js",
 		"conversation/jump-buttons.js", "conversation/status-line.js", "conversation/timeline-keys.js", "conversation/unknown-user-notice.js",
 		"conversation/open-reply.js", "drafts/conflict.js", "list/first-steps.js", "list/list-keys.js", "pages/main-page.js", "pages/read-all.js",
 		"messages/copy-button.js", "messages/message-menu.js", "messages/send-delay.js", "messages/send-failure.js", "messages/stream-status.js",
+		"messages/highlighted.js", "messages/new-replies.js",
 		"attachments/external-files.js", "people/profile-cards.js", "composer/poll-dialog.js", "messages/controls.js", "messages/webhook-author.js",
 		"channels/references.js", "conversation/topic.js", "moderation/reports-notice.js", "scheduled/buttons.js",
 		"list/list-footer.js", "list/more-unread.js", "list/row-delivery.js", "list/sidebar-menus.js",
@@ -33,7 +34,7 @@ var chunks = map[string][]string{
 		"attachments/optional.js", "conversation/thread-panel.js", "details/details-panel.js", "details/history-panel.js",
 		"details/pins-panel.js", "invitations/invite-dialog.js", "list/create-dialog.js", "search/go-to-date.js",
 		"channels/browse-dialog.js",
-		"settings/settings.js", "shell/restored.js", "shell/shortcuts-dialog.js",
+		"settings/settings.js", "settings/status-dialog.js", "shell/restored.js", "shell/shortcuts-dialog.js",
 	},
 	"js/lazy/attach.js":        {"composer/attach-url-dialog.js"},
 	"js/lazy/files/index.js":   {"attachments/index.js", "../sdk/media/file-client.js"},

@@ -22,9 +22,9 @@ for (const reading of [null, { seq: 1 }, { seq: 1000 }]) {
 }
 
 test("a deleted answer counts neither as new nor in its thread", () => {
-  const log = logOf([message(1), message(2, { target: 1 }), message(3, { target: 1, sender: "cas" })]);
+  const log = logOf([message(1), message(2, { target: 1, time: 5 }), message(3, { target: 1, sender: "cas", time: 5 })]);
   log.append([{ seq: 4, type: "redact", target: 3 }]);
-  assert.deepEqual(log.find(1).note, { seq: 1, replies: 1, repliers: ["bob"] });
+  assert.deepEqual(log.find(1).note, { seq: 1, replies: 1, replied: 5, repliers: ["bob"] });
   assert.equal(log.countAfter(message(1)), 1);
 });
 

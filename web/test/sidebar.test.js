@@ -1,7 +1,7 @@
 import "./english.js";
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { arrange } from "../static/js/list/sections.js";
+import { arrange, liftUnread } from "../static/js/list/sections.js";
 import { sidebarSettings } from "../static/js/list/sidebar-settings.js";
 
 /** Returns the model of a device whose requests go to `server`. */
@@ -11,7 +11,7 @@ function device(server) {
     server.value = structuredClone(body);
   };
   return {
-    sidebar: { values: {}, pending: {} }, rooms: new Map(), client: { state: { phase: "online" } }, session: { http },
+    sidebar: { values: {}, pending: {} }, rooms: new Map(), client: { state: { phase: "online" }, now: Date.now }, session: { http },
     storage: { set: async () => {} }, changed() {}, title: (room) => room.id,
   };
 }
@@ -68,4 +68,19 @@ test("sections ignore the order of activity, and a collapsed one shows mentions"
   Object.assign(model.sidebar.values, { "closed/channels": true, order: ["channels"] });
   rooms[1].muted = true;
   assert.equal(outline(arrange(model, rooms, rooms[2])), "Channels: b c9 | Favorites: f | Work: w | Direct messages: ");
+});
+
+test("unread conversations come first, and those that are meant for the user before the others", () => {
+  const model = device({});
+  const direct = { id: "zoe", direct: true, row: { kind: "direct", unread: 1 } };
+  const rooms = [channel("a"), channel("b", { unread: 1 }), channel("c", { unread: 1, notify: "none" }), channel("d", { unread: 1, notify: "all" }), direct];
+  const shown = (open, before = new Map()) => outline(arrange(model, rooms, open, { lifted: liftUnread(model, rooms, open, before) }));
+  assert.equal(shown(null), "Unread: zoe d b | Favorites:  | Channels: a c | Direct messages: ");
+  assert.equal(shown(direct), "Unread: d b | Favorites:  | Channels: a c | Direct messages: zoe");
+  assert.equal(shown(direct, liftUnread(model, rooms, null, new Map())), shown(null), "opening a conversation does not move it");
+
+  model.sidebar.values = { "closed/unread": true };
+  assert.equal(shown(null), "Unread: zoe | Favorites:  | Channels: a b c d | Direct messages: ");
+  model.sidebar.values = { "closed/channels": true, "closed/direct": true };
+  assert.equal(shown(null), "Unread: zoe | Favorites:  | Channels:  | Direct messages: ");
 });

@@ -24,7 +24,7 @@ export const latestRepliers = (senders) => senders.filter((user, i) => !senders.
 export function applyToNote(note, entry, self) {
     switch (entry.type) {
         case "message":
-            return { ...note, replies: (note.replies ?? 0) + 1, repliers: latestRepliers([...(note.repliers ?? []), entry.sender]) };
+            return { ...note, replies: (note.replies ?? 0) + 1, replied: entry.time, repliers: latestRepliers([...(note.repliers ?? []), entry.sender]) };
         case "edit": {
             const { preview = note.preview, as_sent, data, more, streamed, buttons, poll_closed } = structureOf(entry);
             if (as_sent)
@@ -33,7 +33,7 @@ export function applyToNote(note, entry, self) {
             return { ...note, preview, edit, edited, text, content_type, data_json: data && JSON.stringify(data), more, streamed, ...(buttons && { buttons }) };
         }
         case "redact":
-            return { seq: note.seq, erased: true, replies: note.replies, repliers: note.repliers };
+            return { seq: note.seq, erased: true, replies: note.replies, replied: note.replied, repliers: note.repliers };
         case "react":
             return applyReaction(note, entry, self);
         default:

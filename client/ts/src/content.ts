@@ -47,7 +47,7 @@ export const latestRepliers = (senders: string[]): string[] => senders.filter((u
 export function applyToNote(note: Note, entry: Entry, self: string): Note {
   switch (entry.type) {
     case "message":
-      return { ...note, replies: (note.replies ?? 0) + 1, repliers: latestRepliers([...(note.repliers ?? []), entry.sender]) };
+      return { ...note, replies: (note.replies ?? 0) + 1, replied: entry.time, repliers: latestRepliers([...(note.repliers ?? []), entry.sender]) };
     case "edit": {
       const { preview = note.preview, as_sent, data, more, streamed, buttons, poll_closed } = structureOf(entry);
       if (as_sent) return { ...note, preview, ...(poll_closed && { poll_closed }) };
@@ -55,7 +55,7 @@ export function applyToNote(note: Note, entry: Entry, self: string): Note {
       return { ...note, preview, edit, edited, text, content_type, data_json: data && JSON.stringify(data), more, streamed, ...(buttons && { buttons }) };
     }
     case "redact":
-      return { seq: note.seq, erased: true, replies: note.replies, repliers: note.repliers };
+      return { seq: note.seq, erased: true, replies: note.replies, replied: note.replied, repliers: note.repliers };
     case "react":
       return applyReaction(note, entry, self);
     default:

@@ -133,7 +133,31 @@ func groupMentions(w writer) {
 	call[bool](w.person, "press", "dialog button", "Send now")
 	w.notified(2)
 	confirm(w.person, "Close")
+	groupIsNoPerson(w)
 	encryptedGroupMention(w)
+}
+
+// groupIsNoPerson checks the lists of people after the Unread page, which does not know the members, has requested a profile for a handle.
+func groupIsNoPerson(w writer) {
+	w.visit("about:blank")
+	sendAs(w.t, w.bob, client.Message{Conv: w.conv, Text: "@helpdesk and @helper", Mentions: []chat.UserID{"helpdesk", "helper"}})
+	giveName(w.t, w.cluster, "helper", "Helper")
+	w.visit(w.cluster.Nodes[0].URL() + "/#unread")
+	call[string](w.person, "says", ".at[data-group]", "@helpdesk")
+	for _, place := range []struct{ field, text, list string }{
+		{".list .seek input", "help", ".finder .found"},
+		{".list .seek input", "from:help", ".finder .values"},
+		{talkBox, "/dm @help", "#offers"},
+	} {
+		if place.field == talkBox {
+			call[bool](w.person, "fill", ".list .seek input", "")
+			w.load("")
+		}
+		call[bool](w.person, "fill", place.field, place.text)
+		if offered := call[string](w.person, "wholeText", place.list, "Helper"); strings.Contains(offered, "helpdesk") {
+			w.t.Errorf("%q offers the user group as a person: %s", place.text, offered)
+		}
+	}
 }
 
 // encryptedGroupMention checks that the server learns the handle, but no other word.

@@ -28,7 +28,8 @@ func statusAndDoNotDisturb(w writer) {
 	w.must(nil, w.bob.SetDoNotDisturb(ctx, chat.DoNotDisturb{}))
 	w.expects(".hero", shown, "false,false")
 
-	w.visit(run[string](w.person, "location.origin") + "/#settings/status")
+	w.load("")
+	w.clicks(".own-status")
 	w.expects(".do-not-disturb p", "text(e)", "Pause notifications on all your devices.")
 	call[bool](w.person, "fill", "#text", "In a meeting")
 	w.presses("Enter")
@@ -43,5 +44,7 @@ func statusAndDoNotDisturb(w writer) {
 	accessible(w.person)
 	run[any](w.person, `document.querySelector("#end").scrollIntoView(); 0`)
 	w.shots("status")
+	w.presses("Escape")
+	w.expects(".own-status", "e.title", "In a meeting")
 	w.visit(run[string](w.person, "location.origin") + "/")
 }

@@ -53,7 +53,7 @@ func TestCatchUp(t *testing.T) {
 	for i := conversations/2 + 1; i <= conversations; i++ {
 		w.clicks(fmt.Sprintf(`[data-item="team%d 2"] .summary`, i))
 		call[string](ann, "says", ".side .msg", fmt.Sprint("not yet ", i))
-		call[bool](ann, "gone", fmt.Sprintf(`.conv[href="/c/team%d"] [aria-label="New replies in a thread"]`, i))
+		call[bool](ann, "gone", fmt.Sprintf(`.conv[href="/c/team%d"] [aria-label*="New replies in a thread"]`, i))
 		w.clicks(".side .back")
 		call[string](ann, "says", ".main-page h2", "Threads")
 	}

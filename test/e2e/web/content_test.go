@@ -226,7 +226,7 @@ func announcementChannel(w writer) {
 	w.must(w.bob.Alter(w.t.Context(), w.conv, client.Changes{Post: new(chat.PermitAdmins)}))
 	call[string](w.person, "says", ".closed", "Only admins can post")
 	call[bool](w.person, "menu", "4711")
-	w.expects(".acts button", "e.ariaLabel", "React|More")
+	w.expects(".acts button", "text(e) || e.ariaLabel", "👍|❤️|😂|React|More")
 	w.shots("content read-only")
 }
 

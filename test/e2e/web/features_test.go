@@ -124,7 +124,7 @@ func thread(s scene) {
 	s.ann.shot("in a thread ann")
 	s.bob.shot("in a thread bob")
 	call[bool](s.bob, "press", ".side .back", "")
-	writer{person: s.ann}.expects(".conv .badge.mention", "e.ariaLabel", "") // the reply counts as read only after a moment in view
+	writer{person: s.ann}.expects(`.conv .badge[aria-label*="thread"]`, "e.ariaLabel", "") // the reply counts as read only after a moment in view
 }
 
 func pin(s scene) {

@@ -10,7 +10,7 @@ import (
 	"github.com/chatnode/chatnode/client"
 )
 
-// formattedMessages checks headings, tables, the Copy button of code blocks and the formatting shortcuts.
+// formattedMessages checks headings, tables, the colors and Copy button of code blocks and the formatting shortcuts.
 func formattedMessages(w writer) {
 	report := "## Build report\n| Package | Tests | Notes |\n| --- | ---: | --- |\n| `chat` | 120 | " + strings.Repeat("W", 90) + " |\n| **wire** | 7 | ok |\n" +
 		"```sh\n# run them again\nmake test\n```"
@@ -23,6 +23,7 @@ func formattedMessages(w writer) {
 	w.expects(".code-block button", "e.ariaLabel", "Copy code")
 	w.clicks(".code-block button")
 	w.expects(".code-block button", "globalThis.copied", "# run them again\nmake test")
+	w.expects(".code [data-token]", "e.dataset.token + text(e)", "comment# run them again")
 	accessible(w.person)
 	w.shots("formatting")
 

@@ -103,7 +103,7 @@ func TestEncryptedMentions(t *testing.T) {
 	ann.do("says", ".msg[data-seq]", "Caption")
 	ann.do("choose", "Caption", "Reply in thread")
 	ann.do("writeIn", ".side", "Reply و**@bob**،")
-	bob.do("says", threadsLink+" .news", "")
+	bob.do("says", threadsLink+" .badge", "1")
 	bob.do("press", mentionsLink, "")
 	for _, text := range []string{"Edited", "Caption", "Reply"} {
 		bob.do("says", ".hits li", text)

@@ -119,7 +119,7 @@ func TestBatchedResponses(t *testing.T) {
 	ann.visit("about:blank") // an open list would load an unpredictable number of the messages for its preview
 	fill(t, c, 320)
 	post(t, c, n, "mei", "/v1/conversations/orders/messages", id(1), map[string]any{"text": "That is all"})
-	ann.visit(n.URL() + "/")
+	ann.visit(n.URL() + "/#threads")                  // where no conversation opens by itself
 	call[string](ann, "says", ".conv", "That is all") // the list has loaded too few messages for the timeline
 	call[bool](ann, "batchResponses", `"info"`, `"before"`)
 	call[bool](ann, "open", "Every order")

@@ -48,6 +48,9 @@ func resizableThread(w writer) {
 	w.conv = "wiki"
 	w.load("")
 	w.clicks(".talk .msg .meta")
+	w.expects(".acts button", "text(e) || e.ariaLabel", "👍|❤️|😂|React|Reply in thread|Reply|More")
+	w.clicks(`.acts [aria-label="React with 😂"]`)
+	w.expects(".reactions [aria-pressed=true]", "text(e)", "😂 1")
 	w.clicks(`.acts [aria-label="Reply in thread"]`)
 	w.expects(".side", "e.offsetWidth", "440")
 	w.expects(".side textarea", "e === document.activeElement", "true") // or it would take the focus from the resizer later
@@ -62,6 +65,16 @@ func resizableThread(w writer) {
 	w.expects(".side", "e.offsetWidth", "508")
 	w.load("/thread/2")
 	w.expects(".side", "e.offsetWidth", "508")
+
+	// The thread never covers a part of its channel, and code wraps in both.
+	code := "```go\n" + strings.Repeat(`tag := "<b>bold</b>"; `, 6) + "\n```"
+	w.must(w.bob.Send(w.t.Context(), client.Message{Conv: w.conv, Target: 2, Text: code, ContentType: "text/markdown"}))
+	w.resize(window{width: 1024, height: 768})
+	w.expects(".talk", `e.getBoundingClientRect().right <= person.find(".side").getBoundingClientRect().left`, "true")
+	w.expects(".code:has([data-token])", `e.scrollWidth <= e.clientWidth && !e.querySelector("b")`, "true|true")
+	w.resize(window{width: 800, height: 768})
+	w.expects(".talk", "getComputedStyle(e).visibility", "hidden (hidden)")
+	w.resize(laptop())
 }
 
 func messageToSeveral(w writer) {
@@ -110,6 +123,11 @@ func sidebarSections(w writer) {
 	w.awaitSetting(`"layout":"sidebar"`)
 	w.conv = "wiki"
 	w.load("")
+	w.must(w.bob.Send(w.t.Context(), client.Message{Conv: "z0", Text: "news"}))
+	call[string](w.person, "says", ".conv.fresh", "z0")
+	call[bool](w.person, "press", ".list-footer button", "Mark all as read") // so that every row is in its own section
+	call[bool](w.person, "press", "dialog button", "Mark all as read")
+	call[bool](w.person, "gone", `[data-section="unread"]`)
 	call[bool](w.person, "press", `[href="/c/z1"] + .tool`, "")
 	call[bool](w.person, "press", ".menu button", "Move to")
 	call[bool](w.person, "press", ".menu button", "New section")
@@ -132,7 +150,7 @@ func sidebarSections(w writer) {
 	w.presses("Enter")
 	w.must(w.bob.Send(w.t.Context(), client.Message{Conv: "z2", Text: "news"}))
 	w.must(w.bob.Send(w.t.Context(), client.Message{Conv: "z3", Text: "@ann", Mentions: []chat.UserID{"ann"}}))
-	w.expects(`[data-section="channels"] .conv`, "e.className + e.pathname", "conv fresh/c/z3")
+	w.expects(`[data-section="channels"] .conv`, "e.className + e.pathname", "conv fresh/c/z3") // the focus keeps it in its section
 	accessible(w.person)
 	w.shots("sidebar")
 
@@ -146,7 +164,7 @@ func sidebarSections(w writer) {
 	call[bool](other.person, "fill", "#user", "ann")
 	call[bool](other.person, "fill", "#password", "correct horse")
 	call[bool](other.person, "press", "form .btn.main", "")
-	other.expects(".fold", "text(e) + e.ariaExpanded", "Favoritestrue|Worktrue|Channelsfalse|Direct messagestrue")
+	other.expects(".fold", "text(e) + e.ariaExpanded", "Unreadtrue|Favoritestrue|Worktrue|Channelsfalse|Direct messagestrue")
 }
 
 func workspaceNameAndLogo(w writer) {

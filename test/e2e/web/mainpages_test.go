@@ -15,9 +15,9 @@ import (
 
 // The links to the pages of the main area.
 const (
-	mentionsLink = `.list a[href="/#mentions"]`
-	threadsLink  = `.list a[href="/#threads"]`
-	unreadLink   = `.list a[href="/#unread"]`
+	mentionsLink = `.views a[href="/#mentions"]`
+	threadsLink  = `.views a[href="/#threads"]`
+	unreadLink   = `.views a[href="/#unread"]`
 )
 
 // TestMainArea checks the pages of unread messages and search results, and the layout of messages.

@@ -68,7 +68,7 @@ func choices(ann *subscriber, say func(client.Message) chat.Seq) {
 	run[any](ann.person, `history.pushState(null, "", "/"), dispatchEvent(new PopStateEvent("popstate")), document.hasFocus = () => false, true`)
 
 	first := say(client.Message{Text: "nothing for ann"})
-	call[string](ann.person, "says", ".badge.quiet", "1")
+	call[bool](ann.person, "announces", `.conv.fresh[href="/c/tea"]:not(:has(.badge))`, "1 unread")
 	ann.titled("")
 	bob := program(ann.t, ann.c, "bob")
 	defer func() { _ = bob.Close() }()

@@ -100,7 +100,7 @@ func TestPeople(t *testing.T) {
 			t.Fatal(err)
 		}
 		ann.follow(n.URL() + "/c/d~ann~eve")
-		call[string](ann, "says", `[aria-label*="history" i]`, "") // the web client has learned that the conversation exists
+		call[string](ann, "says", "[data-history]", "") // the web client has learned that the conversation exists
 		call[string](ann, "says", ".conv", "Everybody")
 		if list := call[string](ann, "wholeText", ".list .conversations", ""); strings.Contains(list, "eve") {
 			t.Errorf("the list shows it: %s", list)

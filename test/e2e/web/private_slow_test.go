@@ -222,7 +222,9 @@ func TestPrivateSignOut(t *testing.T) {
 	bob.do("write", "Any oolong?")
 	ann.do("signIn", "ann")
 	ann.do("showPrivate", "Any oolong?")
-	ann.do("press", `[aria-label^="History verified"]`, "")
+	ann.do("says", `[data-history="verified"]`, "")
+	ann.do("press", ".who", "")
+	ann.do("press", ".side .rowb", "Verify history")
 	ann.do("says", ".side .note", "Verified on this device")
 	ann.shot("history")
 

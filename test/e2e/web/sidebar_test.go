@@ -113,17 +113,19 @@ func shortcutsFollowTheScreen(w writer) {
 		call[bool](w.person, "key", "", key, map[string]bool{"altKey": true, "shiftKey": unread})
 		w.expects(".conv[aria-current]", "e.pathname", "/c/"+want)
 	}
+	w.clicks(talkBox) // rows keep their sections while the pointer or the focus is among them
 	for conv, settings := range map[string]string{
 		"row1": `{"archived":true}`, "row2": `{"notify":"none"}`, "row3": `{"marked_unread":true}`, "row5": `{"pinned":true}`,
 	} {
 		w.requestAs("ann", http.MethodPatch, "/v1/feed/"+conv, settings)
 	}
 	w.must(w.bob.Send(w.t.Context(), client.Message{Conv: "row2", Text: "noise"}))
-	w.expects(".conv", "e.pathname.slice(3) + (e.querySelector('.badge') ? '*' : '')", "row5|row0|row2*|row3*|row4")
+	w.expects(".conv", "e.pathname.slice(3) + (/unread/.test(e.lastElementChild.ariaLabel ?? wholeText(e)) ? '*' : '')", "row3*|row5|row0|row2*|row4")
 	leads("ArrowDown", true, "row3")
 	w.must(w.bob.Send(w.t.Context(), client.Message{Conv: "row5", Text: "news"}))
 	w.expects(".conv.fresh", "e.pathname", "/c/row5")
 	leads("ArrowUp", true, "row5")
+	w.expects(".conv", "e.pathname.slice(3)", "row5|row0|row2|row3|row4")
 	leads("ArrowDown", false, "row0")
 	leads("ArrowDown", false, "row2")
 	call[bool](w.person, "press", ".list-footer button", "Archived")
@@ -168,10 +170,10 @@ func focusIsKept(w writer) {
 // messageRendersOneRow relies on the fact that rendering a row encodes its ID for the link. The page's own background work renders all rows
 // now and then, so one clean round is enough.
 func messageRendersOneRow(w writer) {
-	w.visit(w.cluster.Nodes[0].URL() + "/")
+	w.visit(w.cluster.Nodes[0].URL() + "/#threads") // the row of an open conversation is not cached
 	run[any](w.person, `{ const encode = encodeURIComponent; window.encoded = new Set(); encodeURIComponent = (id) => encoded.add(id) && encode(id); } 0`)
 	w.conv = "row4"
-	const badge = `driver.all('.conv[href="/c/row4"] .badge').map(driver.visibleText).join()`
+	const badge = `driver.all('.conv[href="/c/row4"] > .sr, .conv[href="/c/row4"] .line2 > .sr').map((e) => e.textContent).join()`
 	var rendered string
 	for round := 0; round < 20 && rendered != "row4"; round++ {
 		run[any](w.person, "encoded.clear(); window.before = "+badge+"; 0")

@@ -21,14 +21,14 @@ func threadsView(w writer) {
 	reply(2, "thanks")
 	reply(3, "pizza")
 	listed("fresh pizza|fresh thanks")
-	w.expects(threadsLink+" .news", "e.role", "img")
+	w.expects(threadsLink+" .badge", "text(e)", "2")
 	accessible(w.person)
 
 	w.clicks(`.threads li:first-child [aria-label="Mark as read"]`)
 	listed("fresh thanks| pizza")
 	w.clicks(".threads .fresh .summary")
 	call[string](w.person, "says", ".side .msg", "thanks")
-	w.expects(threadsLink+" .news", "e.role", "")
+	w.expects(threadsLink+" .badge", "text(e)", "")
 	w.clicks(".side .shut")
 	listed(" pizza| thanks")
 

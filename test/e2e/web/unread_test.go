@@ -45,9 +45,9 @@ func nothingIsLost(ann *subscriber, say func(client.Message) chat.Seq) {
 	ann.visit(home + "c/tea") // the conversation opens before the current list arrives
 	w.expects(".log .unread + .msg .text", "text(e)", "Please sign this")
 
-	ann.visit(home)
+	ann.visit(home + "#threads") // where no conversation opens by itself
 	ann.rowMenu("tea", "Archive")
 	call[bool](ann.person, "gone", `.conv[href="/c/tea"]`)
 	say(client.Message{Text: "@ann now", Mentions: []chat.UserID{"ann"}})
-	call[string](ann.person, "says", `.conv[href="/c/tea"] .badge.mention`, "@")
+	call[string](ann.person, "says", `.conv[href="/c/tea"] .badge[aria-label*="You were mentioned"]`, "")
 }

@@ -40,7 +40,7 @@ func (w writer) load(path string) {
 	w.t.Helper()
 	w.visit(w.cluster.Nodes[0].URL() + "/c/" + string(w.conv) + path)
 	call[string](w.person, "says", ".msg", "")
-	call[string](w.person, "says", `[aria-label^="History verified"]`, "") // the device shows what it has kept before it is connected
+	call[string](w.person, "says", `[data-history="verified"]`, "") // the device shows what it has kept before it is connected
 }
 
 func (w writer) receives(text string) {

@@ -13,16 +13,19 @@ import { useChanges } from "./lib/observable.js";
 import { scoped } from "./lib/storage.js";
 import { forgetTabState } from "./lib/tab-state.js";
 import { FirstSteps, ConversationList } from "./list/conversation-list.js";
+import { Views } from "./list/views.js";
 import { SystemText } from "./messages/system-messages.js";
 import { followPush } from "./notifications/push.js";
 import { keepPageSoon, showBadge } from "./pwa/installable.js";
 import { messageLayout, suggestMessageLayout } from "./settings/appearance.js";
 import { keyName } from "./shell/keyboard.js";
 import { takeLink } from "./shell/links.js";
-import { here, placeOf, usePlace } from "./shell/place.js";
+import { here, phone, placeOf, usePlace } from "./shell/place.js";
+import { useResume } from "./shell/resume.js";
 import { Model } from "./state/model.js";
 import { Avatar } from "./ui/avatar.js";
 import { lazy, loadShared, preloadAll, preloadWhenIdle } from "./ui/lazy.js";
+import { useMedia } from "./ui/use-media.js";
 
 const storage = new BrowserStorage();
 const memory = new MemoryStorage(); // where the browser stores nothing
@@ -51,6 +54,7 @@ const dialogs = {
   create: lazy(() => import("./list/create-dialog.js"), "CreateDialog"),
   keys: lazy(() => import("./shell/shortcuts-dialog.js"), "ShortcutsDialog"),
   readAll: lazy(() => import("./pages/read-all.js"), "ReadAll", "idle"),
+  status: lazy(() => import("./settings/status-dialog.js"), "StatusDialog"),
 };
 const roomDialogs = {
   date: lazy(() => import("./search/go-to-date.js"), "GoToDate"),
@@ -74,9 +78,11 @@ async function begin(session, left) {
 }
 
 function Chat({ model, onSignOut }) {
-  const { place, page, go, back, closePanel } = usePlace();
+  const { place, page, go, replace, back, closePanel } = usePlace();
+  const resuming = useResume(model, place, replace);
+  const tabs = useMedia(phone);
   const [over, setOver] = useState(null); // the dialog that is open
-  useChanges(model, model.people);
+  useChanges(model, model.people, model.status);
   useMemo(() => suggestMessageLayout(model.hasChannels), [model.hasChannels]); // before the messages are rendered
   const at = useRef(); // the ways to move through the messages
   const room = place.conv ? model.room(place.conv) : null;
@@ -106,23 +112,24 @@ function Chat({ model, onSignOut }) {
   const dialog = dialogs[over] ?? (room && roomDialogs[over]);
   const panes = ["app", (room || page) && "inside", panel && "beside", room && page && "split"].filter(Boolean).join(" ");
   return html`${background}<main class=${panes}><h1 class="sr">${title}</h1>
-    <${ConversationList} open=${room} view=${page?.view} ...${shared} />
+    <${ConversationList} open=${room} view=${page?.view} withViews=${!tabs} ...${shared} />
     ${page && html`<${MainPage} ...${shared} place=${page} onClose=${back} />`}
-    ${(room || !page) && html`<${room ? Conversation : NoConversation} key=${room && room.id + room.turn} ...${shared} onClose=${back} />`}
+    ${(room || !page) && html`<${room ? Conversation : NoConversation} key=${room && room.id + room.turn} ...${shared} resuming=${resuming} onClose=${back} />`}
+    ${tabs && !room && html`<nav class="tabs" aria-label=${t("list.tabs")}><${Views} model=${model} current=${page?.view} go=${go} tabs /></nav>`}
     ${panel && html`<${panel} key="panel ${room.id} ${room.turn} ${place.of}" ...${shared} onClose=${closePanel} />`}
     ${model.files && html`<${Attachments} part="Overlay" ...${shared} />`}
     ${dialog && html`<${dialog} ...${shared} onClose=${() => setOver(null)} />`}
     <${ProfileCards} ...${shared} /></main>`;
 }
 
-function NoConversation({ model, tell }) {
+function NoConversation({ model, tell, resuming }) {
   const keys = html`<span dir="ltr"><kbd>${keyName("Ctrl")}</kbd> <kbd>K</kbd></span>`;
   const advice =
     model.list().length > 0 || !model.loaded
       ? html`<h2>${t("app.selectConversation")}</h2><p>${rich("app.searchHint", { keys })}</p>`
       : html`<h2>${t("app.startConversation")}</h2><${FirstSteps} model=${model} tell=${tell} />`;
   return html`<section class="talk none" aria-label=${t("app.noConversation")}>
-    <div class="void"><${Avatar} room id=${location.host} size="xl" />${advice}</div></section>`;
+    <div class="void"><${Avatar} room id=${location.host} size="xl" />${!resuming && advice}</div></section>`;
 }
 
 // Who signed in before, or by the link that was opened.

@@ -5,19 +5,24 @@ import { debounce } from "../search/debounce.js";
 import { isQuery, nextResults, searchMessages, searchPause } from "../search/messages.js";
 import { candidates, lookUpPeople, matcherOf, matchingPeople } from "../search/people.js";
 import { peopleOf } from "../state/people.js";
+import { userGroupsOf } from "../state/user-groups.js";
 import { labelsFor } from "./names.js";
 import { useChat, useConnection } from "./provider.js";
 import { useFormat } from "./settings.js";
 import { useGrants } from "./use-grants.js";
 import { useUserGroups } from "./use-user-groups.js";
 const conversationsMax = 8;
-function useKnownPeople() {
-    const people = peopleOf(useChat());
-    return useSyncExternalStore(people.subscribe, people.getSnapshot, people.getSnapshot);
+/** Returns the users who are on the screen, without the user groups that messages mention. */
+function useKnownPeople(needed) {
+    const chat = useChat();
+    const people = peopleOf(chat);
+    const shown = useSyncExternalStore(people.subscribe, people.getSnapshot, people.getSnapshot);
+    const groups = useUserGroups(needed);
+    return useMemo(() => new Map([...shown].filter(([user, { name }]) => !userGroupsOf(chat).isHandle(user, name))), [chat, shown, groups]);
 }
 /** Searches messages while the user types, in `conv` or everywhere. `rows` are the conversations that the text may name. */
 export function useSearch(text, conv, rows = []) {
-    const [chat, format, people, grants] = [useChat(), useFormat(), useKnownPeople(), useGrants()];
+    const [chat, format, people, grants] = [useChat(), useFormat(), useKnownPeople(!!text), useGrants()];
     const online = useConnection().phase === "online";
     const [found, setFound] = useState();
     const naming = { self: chat.user, name: (user) => people.get(user)?.name ?? user, saved: format.text("savedMessages"), group: format.text("group") };
@@ -50,7 +55,7 @@ function statusOf({ hits, before, partial, failure, ambiguous, unknown }, format
 }
 /** Returns the users to offer for a text, best first, except for the user themselves and those in `without`. */
 export function usePeopleSearch(text, without = []) {
-    const [chat, format, known, grants] = [useChat(), useFormat(), useKnownPeople(), useGrants()];
+    const [chat, format, known, grants] = [useChat(), useFormat(), useKnownPeople(true), useGrants()];
     const [answer, setAnswer] = useState({ text: "", found: [] });
     const wanted = grants.has("people") ? text.trim() : "";
     useEffect(() => (wanted ? lookUpPeople(chat, wanted, undefined, (found) => setAnswer({ text: wanted, found })) : undefined), [chat, wanted]);

@@ -14,4 +14,9 @@ export declare class UserGroups extends Observable {
     refresh(maxAge?: number): Promise<unknown>;
     /** Returns whether a value of `Message.mentions` includes the user, directly or through a user group. */
     includeMe(mentions?: readonly string[]): boolean;
+    /**
+     * Returns whether an ID is the handle of a user group. A mention does not tell, so profiles also get requested for handles. A user with
+     * the same ID is recognized by their name.
+     */
+    isHandle(id: string, name?: string): boolean;
 }

@@ -34,6 +34,13 @@ export class UserGroups extends Observable {
     includeMe(mentions = []) {
         return mentions.some((name) => name === this.client.user || this.all.get(name.toLowerCase())?.member);
     }
+    /**
+     * Returns whether an ID is the handle of a user group. A mention does not tell, so profiles also get requested for handles. A user with
+     * the same ID is recognized by their name.
+     */
+    isHandle(id, name) {
+        return this.all.has(id.toLowerCase()) && (!name || name === id);
+    }
     #take(list = []) {
         if (JSON.stringify(list) === JSON.stringify([...this.all.values()]))
             return false;

@@ -7,6 +7,7 @@ import { debounce } from "../search/debounce.js";
 import { isQuery, nextResults, searchMessages, searchPause, type Results } from "../search/messages.js";
 import { candidates, lookUpPeople, matcherOf, matchingPeople, type KnownPeople } from "../search/people.js";
 import { peopleOf, type PersonState } from "../state/people.js";
+import { userGroupsOf } from "../state/user-groups.js";
 import { labelsFor } from "./names.js";
 import { useChat, useConnection } from "./provider.js";
 import { useFormat } from "./settings.js";
@@ -31,14 +32,18 @@ export interface SearchView {
   more?(this: void): void;
 }
 
-function useKnownPeople(): ReadonlyMap<string, PersonState> {
-  const people = peopleOf(useChat());
-  return useSyncExternalStore(people.subscribe, people.getSnapshot, people.getSnapshot);
+/** Returns the users who are on the screen, without the user groups that messages mention. */
+function useKnownPeople(needed: boolean): ReadonlyMap<string, PersonState> {
+  const chat = useChat();
+  const people = peopleOf(chat);
+  const shown = useSyncExternalStore(people.subscribe, people.getSnapshot, people.getSnapshot);
+  const groups = useUserGroups(needed);
+  return useMemo(() => new Map([...shown].filter(([user, { name }]) => !userGroupsOf(chat).isHandle(user, name))), [chat, shown, groups]);
 }
 
 /** Searches messages while the user types, in `conv` or everywhere. `rows` are the conversations that the text may name. */
 export function useSearch(text: string, conv?: string, rows: readonly FeedRow[] = []): SearchView {
-  const [chat, format, people, grants] = [useChat(), useFormat(), useKnownPeople(), useGrants()];
+  const [chat, format, people, grants] = [useChat(), useFormat(), useKnownPeople(!!text), useGrants()];
   const online = useConnection().phase === "online";
   const [found, setFound] = useState<Results & { asked: string }>();
   const naming = { self: chat.user, name: (user: string) => people.get(user)?.name ?? user, saved: format.text("savedMessages"), group: format.text("group") };
@@ -80,7 +85,7 @@ export interface OfferedPerson {
 
 /** Returns the users to offer for a text, best first, except for the user themselves and those in `without`. */
 export function usePeopleSearch(text: string, without: readonly string[] = []): { people: OfferedPerson[]; waiting: boolean } {
-  const [chat, format, known, grants] = [useChat(), useFormat(), useKnownPeople(), useGrants()];
+  const [chat, format, known, grants] = [useChat(), useFormat(), useKnownPeople(true), useGrants()];
   const [answer, setAnswer] = useState({ text: "", found: [] as FoundPeople["people"] });
   const wanted = grants.has("people") ? text.trim() : "";
   useEffect(() => (wanted ? lookUpPeople(chat, wanted, undefined, (found) => setAnswer({ text: wanted, found })) : undefined), [chat, wanted]);

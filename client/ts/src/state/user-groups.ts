@@ -38,6 +38,14 @@ export class UserGroups extends Observable {
     return mentions.some((name) => name === this.client.user || this.all.get(name.toLowerCase())?.member);
   }
 
+  /**
+   * Returns whether an ID is the handle of a user group. A mention does not tell, so profiles also get requested for handles. A user with
+   * the same ID is recognized by their name.
+   */
+  isHandle(id: string, name?: string): boolean {
+    return this.all.has(id.toLowerCase()) && (!name || name === id);
+  }
+
   #take(list: UserGroup[] = []): boolean {
     if (JSON.stringify(list) === JSON.stringify([...this.all.values()])) return false;
     this.all = new Map(list.map((group) => [group.handle, group]));

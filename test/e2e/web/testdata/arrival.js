@@ -2,7 +2,7 @@
 globalThis.arrival = {};
 (function look() {
   const now = performance.now();
-  const parts = { list: ".conv", message: ".log .msg", live: '[aria-label^="History verified"]' };
+  const parts = { list: ".conv", message: ".log .msg", live: '[data-history="verified"]' };
   for (const [part, selector] of Object.entries(parts)) {
     if (!(part in arrival) && document.querySelector(selector)) arrival[part] = now;
   }

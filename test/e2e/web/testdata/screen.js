@@ -116,7 +116,7 @@
       const [stage, text] = all(".stage, .stage .void").map((element) => element.getBoundingClientRect());
       equal(text.top >= stage.top && text.bottom <= stage.bottom, true);
       await say("d~ann~bob", "hello", { to: "ann" });
-      await person.says("[aria-label='History verified on this device']");
+      await person.says("[data-history='verified']");
       await person.gone(".stage .void");
     },
     async "who is let in again can write again"() {

@@ -9,7 +9,7 @@
   const neutral =
     /\b(?:ann|bob|cas|dan|corp|meta|operator|[nx]\d[\w.]*|(?:key-)?[\da-f]{10,}|chatnode|Chrome|Linux|PDF|UTC|Ctrl|Shift|Esc|[A-Z])\b|https?:\S*/g;
   /** Containers that scroll horizontally by design. */
-  const scrollers = ".con .wide, .con nav ul, .code, .md-table, .tray ul";
+  const scrollers = ".con .wide, .con nav ul, .md-table, .tray ul";
   /** Lines that consist mostly of user content, and may therefore end in an ellipsis. */
   const truncatable = '.cut:is([dir], [translate="no"]), .cut:has([translate="no"], bdi), .who .cut';
   const attributes = ["aria-label", "aria-description", "aria-valuetext", "title", "placeholder", "alt"];

@@ -11,16 +11,16 @@ import { Icon } from "../ui/icons.js";
 import { lazy } from "../ui/lazy.js";
 
 const Topic = lazy(() => import("./topic.js"), "Topic", "idle");
-const HistoryButton = lazy(() => import("./history-button.js"), "HistoryButton", "idle");
+const HistoryAlert = lazy(() => import("./history-alert.js"), "HistoryAlert", "idle");
 
 export function Header({ model, room, title, open, panel, onBack }) {
   const tool = (name, icon, label, more) =>
     html`<${IconButton} icon=${icon} label=${label} aria-pressed=${open === name} onClick=${panel(name)} ...${more} />`;
-  const { root, state } = room.history ?? {};
+  const verification = room.history?.root && room.history.state;
   const visibility = visibilityOf(model, room);
   const from = history.state?.from; // the page of results from which the conversation was opened
   const waiting = !from && model.list().some((other) => other !== room && (isAddressed(other) || other.failed)); // a phone hides the list
-  return html`<header class="bar">
+  return html`<header class="bar" data-history=${verification}>
     <${IconButton} class="tool back${from ? " to-page" : waiting ? " waiting" : ""}" icon="back" label=${from ? t("common.back") : t("conversation.back")}
       aria-description=${waiting ? t("list.newMessages") : null} onClick=${onBack} />
     <button class="who${room.info?.topic ? " with-topic" : ""}" title=${t("conversation.details")} onClick=${panel("info")}>
@@ -32,7 +32,7 @@ export function Header({ model, room, title, open, panel, onBack }) {
     ${room.info?.topic && html`<${Topic} text=${room.info.topic} />`}
     ${model.has("search") && tool("search", "search", t("common.search"), { hint: `${keyName("Ctrl")} F`, "aria-pressed": null })}
     ${room.info?.pinned?.length > 0 && tool("pins", "pin", t("conversation.pinnedMessages"))}
-    ${root && html`<${HistoryButton} state=${state} pressed=${open === "history"} onClick=${panel("history")} />`}
+    ${verification === "broken" && html`<${HistoryAlert} pressed=${open === "history"} onClick=${panel("history")} />`}
     ${tool("info", "panel", t("conversation.details"), { class: "tool wide" })}
   </header>`;
 }

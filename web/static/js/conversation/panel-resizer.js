@@ -2,13 +2,13 @@ import { html, useLayoutEffect, useRef, useState } from "../ui/view.js";
 import { catalog, t } from "../i18n/translate.js";
 import { appearance, setAppearance } from "../settings/appearance.js";
 
-// All in pixels. panels.css has the same breakpoint.
+// All in pixels.
 const standard = 440;
 const narrowest = 300;
 const keyStep = 32;
 
-/** Leaves room for the list, and for the conversation unless the panel covers it. */
-const widest = () => Math.max(narrowest, innerWidth - (innerWidth > 1180 ? 680 : 300));
+/** Leaves room for the list and the conversation. */
+const widest = () => Math.max(narrowest, innerWidth - 680);
 
 /** The edge of the thread panel, which changes the panel's width. This device remembers the width. */
 export function PanelResizer() {

@@ -78,6 +78,7 @@ export function DetailsPanel({ model, room, go, onClose }) {
       ${model.files && row.head > 0 && html`<${Row} icon="file" text=${t("attachments.galleryTitle")} onClick=${() => go(addressOf(room.id, "files"))} />`}
       ${info?.pinned?.length > 0 && html`<${Row} icon="pin" text=${t("conversation.pinnedMessages")} n=${info.pinned.length}
         onClick=${() => go(addressOf(room.id, "pins"))} />`}
+      ${room.history?.root && html`<${Row} icon="seal" text=${t("conversation.verifyHistory")} onClick=${() => go(addressOf(room.id, "history"))} />`}
       ${!room.private && mayInvite(room) && html`<${Row} icon="link" text=${t("invitations.title")} onClick=${opens(InviteDialog)} />`}
       ${mayModerate(room) && model.has("moderation") &&
         html`<${Row} icon="ban" text=${t("moderation.restrictionsTitle")} onClick=${opens(Restrictions)} />`}

@@ -15,6 +15,7 @@ import { ConversationRow } from "./conversation-row.js";
 import { useRowCache } from "./row-cache.js";
 import { isUnread } from "./sections.js";
 import { Sidebar } from "./sidebar.js";
+import { Views } from "./views.js";
 
 /** @import { Model } from "../state/model.js" */
 /** @import { Room } from "../state/room.js" */
@@ -30,10 +31,9 @@ const ScheduledEntry = lazy(() => import("../scheduled/buttons.js"), "ScheduledE
 const rowsMore = 60;
 const roomyMax = 15; // conversations; with more, the sidebar gives up its spacing
 const revealedMax = 300; // rows that are rendered only to reach the open conversation
-// Rows stay in place for a pointer that moves, but not for one that was left lying there.
+// The list of recent conversations keeps its order for a pointer that moves, but not for one that was left lying there.
 const holdAfterMove = 2000; // ms
 const holdAfterLeave = 1000; // ms
-const unreadIcon = "M9 5H4v11h11v-5M14 8a2 2 0 1 0 0-4 2 2 0 0 0 0 4z";
 
 const statusTexts = {
   offline: t("connection.offline"),
@@ -52,26 +52,28 @@ function overviewOf(model) {
     active: all.filter((room) => !isArchived(room) || mentionsUser(room)), // archiving must not hide a mention
     archived: all.filter(isArchived),
     anyUnread: unread.length > 0, // even if it is muted
-    unread: unread.some((room) => isUnread(model, room)),
     archivedUnread: unread.some((room) => isArchived(room) && isUnread(model, room)),
-    replies: unread.some(({ row }) => row.answer),
-    mentions: unread.some(mentionsUser),
   };
 }
 
-export function ConversationList({ model, open, place, view, go, tell }) {
+export function ConversationList({ model, open, place, view, withViews, go, tell }) {
   useChanges(model, model.people, model.status);
   const [query, setQuery] = useTabState("query", "");
   const [archive, setArchive] = useState(false);
   const area = useRef();
+  const [pointing, setPointing] = useState(false);
   const aim = () => model.hold(holdAfterMove);
+  const point = (inside) => () => {
+    setPointing(inside);
+    model.hold(inside ? holdAfterMove : holdAfterLeave);
+  };
   const overview = useMemo(() => overviewOf(model), [model.list(), model.version, model.people.version]);
   const rooms = archive ? overview.archived : overview.active;
   const sidebar = model.layout === "sidebar";
-  useEffect(() => area.current.querySelector(".conversations [aria-current]")?.scrollIntoView({ block: "nearest" }), [open, open?.listed]);
+  useRevealOpen(area, open);
   const content = () => {
     if (query.trim()) return html`<${QuickSwitcher} model=${model} query=${query} setQuery=${setQuery} open=${open} go=${go} />`;
-    if (rooms.length) return html`<${sidebar ? Sidebar : RecentList} model=${model} rooms=${rooms} open=${open} go=${go} filtered=${archive} />`;
+    if (rooms.length) return html`<${sidebar ? Sidebar : RecentList} ...${{ model, rooms, open, go, pointing }} filtered=${archive} />`;
     model.rows = [];
     if (archive || overview.archived.length) return html`<div class="void"><p>${archive ? t("list.noArchived") : t("list.allArchived")}</p></div>`;
     if (!model.loaded) return html`<${Skeleton} />`;
@@ -79,14 +81,15 @@ export function ConversationList({ model, open, place, view, go, tell }) {
   };
 
   return html`<nav class=${sidebar ? "list sidebar" : "list"} aria-label=${t("list.label")} ref=${area} data-dense=${overview.active.length > roomyMax}
-    onPointerMove=${aim} onPointerDown=${aim} onFocusIn=${aim} onPointerLeave=${() => model.hold(holdAfterLeave)}>
-    <${Bar} model=${model} tell=${tell} /><${ListKeys} list=${area} content=${[rooms, place, model.status.now]} query=${query} setQuery=${setQuery} />
+    onPointerMove=${point(true)} onPointerDown=${point(true)} onPointerLeave=${point(false)} onFocusIn=${aim} onFocusOut=${aim}>
+    <${Bar} model=${model} tell=${tell} /><${ListKeys} list=${area} content=${[rooms, place, withViews, pointing, model.status.now]}
+      query=${query} setQuery=${setQuery} />
     <div class="top">
       <label class="seek"><${Icon} name="search" s />
         <input type="search" placeholder=${t("common.search")} aria-label=${t("list.searchLabel")}
           value=${query} onInput=${(event) => setQuery(event.target.value)} />
         <kbd dir="ltr">${keyName("Ctrl")} K</kbd></label>
-      <${Views} model=${model} overview=${overview} current=${view} go=${go} />
+      ${withViews && html`<${Views} model=${model} current=${view} go=${go} />`}
       ${archive && html`<h3 class="entries"><${IconButton} icon="back" s label=${t("common.back")} onClick=${() => setArchive(false)} />
         ${t("list.filterArchived")}</h3>`}
       ${!model.session.stored && html`<p class="note">${t("list.storageBlocked")}</p>`}
@@ -96,21 +99,18 @@ export function ConversationList({ model, open, place, view, go, tell }) {
     <${ListFooter} model=${model} overview=${overview} archive=${archive} onArchive=${setArchive} tell=${tell} /></nav>`;
 }
 
-/** The links to the pages that span all conversations. @param {{model: Model, overview: Overview, current?: string, go: (path: string) => void}} props */
-function Views({ model, overview, current, go }) {
-  const link = (view, icon, label, news) => {
-    const onClick = (event) => {
-      if (event.ctrlKey || event.metaKey || event.shiftKey) return; // a tab of its own
-      event.preventDefault();
-      go(`/#${view}`);
-    };
-    return html`<a href="/#${view}" tabindex="-1" aria-current=${view === current ? "page" : null} onClick=${onClick}>
-      <${Icon} name=${icon} s />${label}${news && html`<i class="news" role="img" aria-label=${news}></i>`}</a>`;
-  };
-  return html`<div class="entries views" role="toolbar" aria-label=${t("search.messages")}>
-    ${link("unread", unreadIcon, t("list.filterUnread"), overview.unread && t("list.newMessages"))}
-    ${model.has("threads") && link("threads", "thread", t("list.filterThreads"), overview.replies && t("list.newThreadReplies"))}
-    ${model.has("search") && link("mentions", "at", t("list.filterMentions"), overview.mentions && t("list.mentioned"))}</div>`;
+/**
+ * Scrolls to the row of the open conversation. The one with which the page starts must not push what is meant for the user out of view.
+ * @param {{current: HTMLElement}} area @param {Room | null} open
+ */
+function useRevealOpen(area, open) {
+  const first = useRef();
+  useEffect(() => {
+    if (!open) return;
+    first.current = first.current === undefined || first.current === open ? open : null;
+    if (first.current && area.current.querySelector("[data-addressed]")) return;
+    area.current.querySelector(".conversations [aria-current]")?.scrollIntoView({ block: "nearest" });
+  }, [open, open?.listed]);
 }
 
 /** The list layout, which renders more rows as the user scrolls. @param {{model: Model, rooms: Room[], open: Room | null, go: (path: string) => void}} props */
@@ -127,6 +127,14 @@ function RecentList({ model, rooms, open, go }) {
   return html`<ul class="scroll conversations" role="list" onScroll=${onScroll}>${rooms.slice(0, shown).map((room) => row(room, room === open))}</ul>`;
 }
 
+/** Shows the user's own status, so that they do not forget to end it. @param {{model: Model, onClick: () => void}} props */
+function StatusButton({ model, onClick }) {
+  const status = model.people.status(model.me);
+  const emoji = status && model.people.profile(model.me)?.status?.emoji;
+  return html`<button class=${status ? "tool own-status on" : "tool own-status"} aria-label=${t("settings.availability")} aria-description=${status || null}
+    title=${status || t("settings.availability")} onClick=${onClick}>${emoji ? html`<span class="cut">${emoji}</span>` : html`<${Icon} name="smile" />`}</button>`;
+}
+
 function Bar({ model, tell }) {
   const name = model.people.name(model.me);
   const status = statusTexts[model.status.now];
@@ -136,6 +144,7 @@ function Bar({ model, tell }) {
   return html`<header class="bar">
     ${logo ? html`<img class="logo" src=${logo} alt="" />` : me}
     <div class="grow"><h2 class="cut" dir="auto" translate="no">${workspace || name}</h2>${status && html`<p class="soft">${status}</p>`}</div>
+    ${model.has("availability") && html`<${StatusButton} model=${model} onClick=${() => tell("status")} />`}
     ${accountMay(model.client).browse && html`<${IconButton} icon="hash" label=${t("channels.browse")} onClick=${() => tell("browse")} />`}
     <${IconButton} icon="compose" label=${t("list.newConversation")} onClick=${() => tell("create")} />${logo && me}</header>`;
 }

@@ -5,7 +5,7 @@ import { plainLine } from "../../sdk/messages/blocks.js";
 import { describeFiles } from "../attachments/describe.js";
 import { visibilityOf } from "../channels/visibility.js";
 import { rich, t } from "../i18n/translate.js";
-import { count, shortTime } from "../lib/format.js";
+import { cappedCount, shortTime } from "../lib/format.js";
 import { inOneLine } from "../messages/markdown.js";
 import { shortName } from "../people/names.js";
 import { addressOf } from "../shell/links.js";
@@ -13,6 +13,7 @@ import { Avatar, DeliveryStatus } from "../ui/avatar.js";
 import { Icon } from "../ui/icons.js";
 import { lazy } from "../ui/lazy.js";
 import { shownDraft, useRowChanges } from "./row-cache.js";
+import { countOf, isUnread } from "./sections.js";
 
 const RowDelivery = lazy(() => import("./row-delivery.js"), "RowDelivery", "idle");
 const RowMenu = lazy(() => import("../notifications/conversation-menu.js"), "RowMenu", "idle");
@@ -59,14 +60,20 @@ function useLast(model, room) {
   return (lacksLast && !room.unsent.length && loaded.current?.type && loaded.current) || room.last;
 }
 
-/** The signs of what is unread. @param {{model: import("../state/model.js").Model, room: import("../state/room.js").Room}} props */
-export function Badges({ model, room }) {
-  const { unread, marked_unread: marked, mentioned, threads = 0 } = room.row;
-  return html`${mentioned && unread > 0 && html`<span class="badge mention" role="img" aria-label=${t("list.mentioned")}>@</span>`}
-    ${threads > 0 && html`<span class="badge mention" role="img" aria-label=${t("list.newThreadReplies")}><${Icon} name="thread" s /></span>`}
-    ${(unread > 0 || marked) && html`<span class=${room.muted || notifyOf(room.row, model.groups) !== "all" ? "badge quiet" : "badge"} role="img"
-      aria-label=${unread ? t("list.unreadCount", { count: unread }) : t("list.markedUnread")}>
-      ${unread > badgeMax ? `${count(badgeMax)}+` : unread > 0 && count(unread)}</span>`}`;
+/**
+ * The one number of a row, for what is meant for the user. Other unread messages only make the row bold, which screen readers get as text.
+ * @param {{model: import("../state/model.js").Model, room: import("../state/room.js").Room}} props
+ */
+export function UnreadBadge({ model, room }) {
+  const { unread, marked_unread: marked, mentioned, answer } = room.row;
+  const count = countOf(model, room);
+  const label = [
+    unread > 0 ? t("list.unreadCount", { count: unread }) : marked && t("list.markedUnread"),
+    unread > 0 && mentioned && t("list.mentioned"),
+    answer && t("list.newThreadReplies"),
+  ].filter(Boolean).join(", ");
+  if (!count && !marked) return label && html`<span class="sr">${label}</span>`;
+  return html`<span class="badge" role="img" aria-label=${label}>${count > 0 && cappedCount(count, badgeMax)}</span>`;
 }
 
 export function ConversationRow({ model, room, open, go, tabindex }) {
@@ -88,7 +95,7 @@ export function ConversationRow({ model, room, open, go, tabindex }) {
   const visibility = visibilityOf(model, room);
   const title = model.title(room);
   const ticks = () => html`<${DeliveryStatus} state=${last.state ?? "sent"} />`;
-  return html`<li><a class="conv" href=${address} aria-current=${open ? "page" : null} tabindex=${tabindex}
+  return html`<li><a class=${isUnread(model, room) ? "conv fresh" : "conv"} href=${address} aria-current=${open ? "page" : null} tabindex=${tabindex}
     onClick=${onClick} onContextMenu=${onContextMenu}>
     <${RoomAvatar} model=${model} room=${room} />
     <span class="line1">
@@ -104,7 +111,7 @@ export function ConversationRow({ model, room, open, go, tabindex }) {
         (last.seq ? html`<${RowDelivery} key=${last.seq} room=${room} seq=${last.seq} fallback=${ticks()} />` : ticks())}
       <span class="cut" dir="auto">${room.archived ? t("list.archivedChannel") : preview(model, room, last, open)}</span>
       ${pinned && !unread && html`<${Icon} name="star" s label=${t("list.favorite")} />`}
-      <${Badges} model=${model} room=${room} />
+      <${UnreadBadge} model=${model} room=${room} />
     </span></a>
     ${menu && html`<${RowMenu} model=${model} room=${room} open=${menu} onOpen=${setMenu} />`}</li>`;
 }

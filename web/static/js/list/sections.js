@@ -1,11 +1,20 @@
-// Sorts conversations into the sections of the sidebar. A new message moves nothing.
+// Sorts conversations into the sections of the sidebar. Unread ones come first, and otherwise a new message moves nothing.
 import { notifyOf } from "../../sdk/index.js";
 import { printable } from "../../sdk/names.js";
+import { meantForUserOf } from "../../sdk/notify.js";
 import { locale, t } from "../i18n/translate.js";
 
 /** @import { Model } from "../state/model.js" */
 /** @import { Room } from "../state/room.js" */
-/** @typedef {{id: string, name: string, custom?: boolean, closed: boolean}} Section the ID of a custom section is the time of its creation */
+/**
+ * @typedef {object} Section
+ * @property {string} id for a custom section, the time of its creation
+ * @property {string} name
+ * @property {boolean} closed
+ * @property {boolean} [custom]
+ * @property {boolean} [fixed] the user cannot move it
+ */
+/** @typedef {Map<Room, number>} Lifted the rows of the section "Unread" in their order, each with one of `ranks` */
 
 const collator = new Intl.Collator(locale, { numeric: true });
 
@@ -13,8 +22,14 @@ const collator = new Intl.Collator(locale, { numeric: true });
 const directRowsMax = 30;
 const rowsMax = 200;
 
-/** Returns all sections in the user's order. @param {Model} model @returns {Section[]} */
-export function sectionsOf({ sidebar: { values } }) {
+const ranks = { addressed: 1, counted: 2, unread: 3 };
+
+/** @param {Model} model @param {string} id of a section */
+const isClosed = (model, id) => !!model.sidebar.values[`closed/${id}`];
+
+/** Returns the sections to which a conversation can belong, in the user's order. @param {Model} model @returns {Section[]} */
+export function sectionsOf(model) {
+  const { values } = model.sidebar;
   const custom = Object.keys(values).filter((key) => /^name\/\d+$/.test(key)).sort();
   const all = [
     { id: "favorites", name: t("sidebar.favorites") },
@@ -24,7 +39,7 @@ export function sectionsOf({ sidebar: { values } }) {
   ];
   const order = Array.isArray(values.order) ? values.order : [];
   const place = ({ id }) => (order.includes(id) ? order.indexOf(id) : order.length);
-  return all.sort((a, b) => place(a) - place(b)).map((section) => ({ ...section, closed: !!values[`closed/${section.id}`] }));
+  return all.sort((a, b) => place(a) - place(b)).map((section) => ({ ...section, closed: isClosed(model, section.id) }));
 }
 
 /** @param {Room} room */
@@ -49,6 +64,9 @@ export function isAddressed({ row, direct, muted }) {
   return !!row.threads || (row.unread > 0 && (row.mentioned || (personal && !muted)));
 }
 
+/** Returns the number on a row. @param {Model} model @param {Room} room */
+export const countOf = (model, room) => meantForUserOf(room.row, model.groups, model.client.now());
+
 /** @param {Model} model @param {Iterable<Room>} rooms */
 function byTitle(model, rooms) {
   const titled = Array.from(rooms, (room) => ({ room, title: model.title(room) }));
@@ -56,16 +74,44 @@ function byTitle(model, rooms) {
 }
 
 /**
+ * Chooses the conversations that leave their sections for the section "Unread". A collapsed section gives up only what is meant for the
+ * user. The open conversation stays where the user found it.
+ * @param {Model} model @param {Room[]} rooms @param {Room | null} open @param {Lifted} before the previous result
+ * @returns {Lifted}
+ */
+export function liftUnread(model, rooms, open, before) {
+  const rankOf = (/** @type {Room} */ room) => {
+    if (room === open) return before.get(room);
+    if (isAddressed(room)) return ranks.addressed;
+    if (!isUnread(model, room) || isClosed(model, sectionOf(model, room))) return undefined;
+    return countOf(model, room) ? ranks.counted : ranks.unread;
+  };
+  const lifted = byTitle(model, rooms.filter(rankOf)).map((room) => /** @type {[Room, number]} */ ([room, rankOf(room)]));
+  return new Map(lifted.sort(([, a], [, b]) => a - b));
+}
+
+/** When the user collapses this section, it returns all but the most urgent rows to their own. @param {Model} model @param {Room[]} rooms @param {Lifted} lifted */
+function unreadSection(model, rooms, lifted) {
+  const closed = isClosed(model, "unread");
+  const listed = new Set(rooms);
+  const all = [...lifted.keys()].filter((room) => listed.has(room));
+  const rows = closed ? all.filter((room) => lifted.get(room) === ranks.addressed) : all;
+  return { id: "unread", name: t("list.filterUnread"), fixed: true, closed, rows, omitted: all.length - rows.length, unread: false };
+}
+
+/**
  * Returns the sections with the rows that they show, in alphabetical order. No section hides a mention, a failed message or the open
  * conversation.
  * @param {Model} model @param {Room[]} rooms the most recently active first @param {Room | null} open
- * @param {{filtered?: boolean, whole?: string[], sorted?: Map<string, Room[]>}} [options] `whole` lists the sections that omit no inactive conversations.
- *   `sorted` remembers each section's rows between calls, for as long as no title changes.
+ * @param {{filtered?: boolean, whole?: string[], sorted?: Map<string, Room[]>, lifted?: Lifted}} [options] `whole` lists the sections that
+ *   omit no inactive conversations. `sorted` remembers each section's rows between calls, for as long as no title changes.
  * @returns {(Section & {rows: Room[], omitted: number, unread: boolean})[]}
  */
-export function arrange(model, rooms, open, { filtered = false, whole = [], sorted = new Map() } = {}) {
-  const places = rooms.map((room) => sectionOf(model, room));
-  return sectionsOf(model).map((section) => {
+export function arrange(model, rooms, open, { filtered = false, whole = [], sorted = new Map(), lifted = new Map() } = {}) {
+  const first = unreadSection(model, rooms, lifted);
+  const taken = new Set(first.rows);
+  const places = rooms.map((room) => !taken.has(room) && sectionOf(model, room));
+  const others = sectionsOf(model).map((section) => {
     const all = rooms.filter((_, i) => places[i] === section.id);
     const closed = section.closed && !filtered;
     const limit = whole.includes(section.id) ? Infinity : section.id === "direct" ? directRowsMax : rowsMax;
@@ -76,4 +122,5 @@ export function arrange(model, rooms, open, { filtered = false, whole = [], sort
     sorted.set(section.id, rows);
     return { ...section, closed, rows, omitted: all.length - rows.length, unread: all.some((room) => isUnread(model, room)) };
   });
+  return first.rows.length + first.omitted > 0 ? [first, ...others] : others;
 }

@@ -13,6 +13,7 @@ import { textOf, typeOf } from "./entries.js";
 /** @import { Block, FindMarks, Inline } from "../../sdk/messages/tree.js" */
 
 const ChannelReference = lazy(() => import("../channels/references.js"), "ChannelReference", "idle");
+const Highlighted = lazy(() => import("./highlighted.js"), "Highlighted", "idle");
 const CopyButton = lazy(() => import("./copy-button.js"), "CopyButton", "idle");
 
 /** Puts the images of custom emoji into a text. @param {string} text @param {{from: number, to: number, view: unknown}[]} emoji */
@@ -66,7 +67,8 @@ function table({ align, header, rows }) {
 }
 
 const codeBlock = ({ language, text }) => html`<div class="code-block" dir="ltr">
-  <pre class="code" tabindex="0" role="group" aria-label=${language ? t("messages.codeIn", { language }) : t("messages.code")}><code>${text}</code></pre>
+  <pre class="code" role="group" aria-label=${language ? t("messages.codeIn", { language }) : t("messages.code")}>
+    <code>${language ? html`<${Highlighted} language=${language} text=${text} fallback=${text} />` : text}</code></pre>
   <${CopyButton} text=${text} /></div>`;
 
 /** @param {Block} node */

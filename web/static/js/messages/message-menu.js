@@ -1,5 +1,5 @@
 // What can be done with a message, in its menu and by single keys.
-import { html, useLayoutEffect, useRef } from "../ui/view.js";
+import { html, useLayoutEffect, useRef, useState } from "../ui/view.js";
 import { writtenAt } from "../../sdk/index.js";
 import { mayBan, permissionsOf } from "../../sdk/access.js";
 import { offeredActions } from "../../sdk/messages/actions.js";
@@ -8,6 +8,8 @@ import { messageOf } from "../../sdk/state/snapshot.js";
 import { copy } from "../../sdk/clipboard.js";
 import { isErased } from "../../sdk/state/entries.js";
 import { markUnread } from "../conversation/unread-mark.js";
+import { countPick, favorites } from "../emoji/custom.js";
+import { viewOf } from "../emoji/picker.js";
 import { isolated, t } from "../i18n/translate.js";
 import { exactTime, listOf } from "../lib/format.js";
 import { showProfile } from "../people/profile-cards.js";
@@ -18,15 +20,20 @@ import { Menu } from "../ui/menu.js";
 import { textOf } from "./entries.js";
 
 const edge = 16; // pixels, which include a scrollbar
+const quickReactions = 3;
+
+/** A workspace with channels replies in threads, and a messenger by quoting. @template T @param {{hasChannels: boolean}} model @param {T} quote @param {T} thread */
+const inReplyOrder = ({ hasChannels }, quote, thread) => (hasChannels ? [thread, quote] : [quote, thread]);
 
 // common is what use-messages.js says that all messages of a conversation have in common.
 function changesOf(item, { model, conversation: room, draft, openThread, openDialog, pinned: isPinned, failed }) {
   const may = permissionsOf(grantsOf(model.client).getSnapshot(), room);
   const offered = new Set(offeredActions(messageOf(item), may, model.me));
   const pinned = isPinned(item);
+  const quote = offered.has("quote") && { icon: "reply", text: t("messages.reply"), key: "R", run: () => draft.quote(item) };
+  const thread = offered.has("thread") && openThread && { icon: "thread", text: t("messages.replyInThread"), key: "T", run: () => openThread(item) };
   return [
-    offered.has("quote") && { icon: "reply", text: t("messages.reply"), key: "R", run: () => draft.quote(item) },
-    offered.has("thread") && openThread && { icon: "thread", text: t("messages.replyInThread"), key: "T", run: () => openThread(item) },
+    ...inReplyOrder(model, quote, thread),
     offered.has("edit") && { icon: "edit", text: t("common.edit"), key: "E", run: () => draft.startEdit(item) },
     model.has("forward") && { icon: "forward", text: t("messages.forward"), key: "F", run: () => openDialog("forward", item) },
     model.has("saved") && !room.saved && !room.private &&
@@ -75,6 +82,17 @@ export const MessageMenu = ({ item, room: common, all, onEmoji, onClose }) =>
     actions=${all ? actionsOf(item, common) : []}
     foot=${[t("messages.numberAndTime", { number: item.seq, time: exactTime(writtenAt(item)) }), readBy(item, common)]} />`;
 
+/** The user's most frequent reactions. @param {{conv: string, react: (emoji: string) => void}} props */
+function QuickReactions({ conv, react }) {
+  const [signs] = useState(() => favorites().filter((sign) => viewOf(sign, conv)).slice(0, quickReactions)); // a click must not reorder them
+  const pick = (/** @type {string} */ sign) => {
+    countPick(sign, conv);
+    react(sign);
+  };
+  return signs.map((emoji) =>
+    html`<button class="tool sign" aria-label=${t("emoji.reactWith", { emoji })} onClick=${() => pick(emoji)}>${viewOf(emoji, conv)}</button>`);
+}
+
 /** The buttons that appear on a message under the pointer or the keyboard focus. */
 export function MessageToolbar({ item, menu, setMenu, react, common }) {
   const posts = react && common.conversation.mayPost;
@@ -87,10 +105,11 @@ export function MessageToolbar({ item, menu, setMenu, react, common }) {
     if (shift) bar.current.style.translate = `${shift}px -8px`; // above the first line of text
   }, []);
   const opens = (name) => ({ expanded: menu === name, onClick: () => setMenu(menu ? null : name) });
+  const quote = html`<${IconButton} icon="reply" label=${t("messages.reply")} hint="R" onClick=${() => common.draft.quote(item)} />`;
+  const thread = common.openThread && html`<${IconButton} icon="thread" label=${t("messages.replyInThread")} hint="T" onClick=${() => common.openThread(item)} />`;
   return html`<div class="acts" ref=${bar} role="toolbar" aria-label=${t("messages.numbered", { number: String(item.seq) })}>
+    ${react && common.model.hasChannels && html`<${QuickReactions} conv=${common.conv} react=${react} />`}
     ${react && html`<${IconButton} icon="smile" label=${t("messages.react")} hint="+" ...${opens("react")} />`}
-    ${posts && html`<${IconButton} icon="reply" label=${t("messages.reply")} hint="R" onClick=${() => common.draft.quote(item)} />`}
-    ${posts && common.openThread &&
-      html`<${IconButton} icon="thread" label=${t("messages.replyInThread")} hint="T" onClick=${() => common.openThread(item)} />`}
+    ${posts && inReplyOrder(common.model, quote, thread)}
     <${IconButton} icon="more" label=${t("messages.more")} ...${opens("more")} /></div>`;
 }

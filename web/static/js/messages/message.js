@@ -2,6 +2,7 @@
 import { html, useLayoutEffect, useRef, useState } from "../ui/view.js";
 import { isVisual } from "../../sdk/media/kinds.js";
 import { structureOf, writtenAt } from "../../sdk/index.js";
+import { mentionsUser } from "../../sdk/reading.js";
 import { ownReactions } from "../../sdk/reactions.js";
 import { endsWithBlock } from "../../sdk/messages/blocks.js";
 import { isLong, onlyEmoji } from "../../sdk/messages/appearance.js";
@@ -12,7 +13,7 @@ import { isErased } from "../../sdk/state/entries.js";
 import { AttachmentList } from "../attachments/attachment-list.js";
 import { filesOf } from "../attachments/describe.js";
 import { t } from "../i18n/translate.js";
-import { clock, count, exactTime } from "../lib/format.js";
+import { clock, count, exactTime, shortTime } from "../lib/format.js";
 import { messageLayout } from "../settings/appearance.js";
 import { pressOnMessage, usesPointer } from "../shell/keyboard.js";
 import { Avatar, DeliveryStatus } from "../ui/avatar.js";
@@ -28,6 +29,7 @@ const LinkCard = lazy(() => import("./link-preview.js"), "LinkCard", "idle");
 const Controls = lazy(() => import("./controls.js"), null, "idle");
 const MessageMenu = lazy(() => import("./message-menu.js"), "MessageMenu", "idle");
 const MessageToolbar = lazy(() => import("./message-menu.js"), "MessageToolbar", "idle");
+const NewReplies = lazy(() => import("./new-replies.js"), "NewReplies", "idle");
 const Origin = lazy(() => import("./forward.js"), "Origin", "idle");
 const ReactionTooltip = lazy(() => import("./reactions.js"), "ReactionTooltip", "idle");
 const SendDelay = lazy(() => import("./send-delay.js"), "SendDelay", "idle");
@@ -91,6 +93,7 @@ export function Message({ item, first, last, again, state, room }) {
     faced,
     big: !erased && !copied && onlyEmoji(text),
     gone: erased,
+    mentioned: !mine && !erased && mentionsUser(room.model.client, item),
     visual: files.some(isVisual),
     textless: !text && files.length > 0,
     frameless: !flat && !text && files.length > 0 && files.every(isVisual), // the time overlays the image
@@ -194,10 +197,13 @@ function Content({ item, room, long }) {
   const [open, setOpen] = useState(isUnfinished(item)); // a message that grows must not collapse while it is being read
   const files = filesOf(item);
   const draw = typeOf(item) === "text/markdown" ? markdown : plain;
-  return html`${files.length > 0 && html`<${AttachmentList} item=${item} files=${files} room=${room} />`}
+  const attached = files.length > 0 && html`<${AttachmentList} item=${item} files=${files} room=${room} />`;
+  const inBubble = messageLayout() === "bubbles"; // where the caption goes below the picture, next to the time
+  return html`${inBubble && attached}
     <div class=${long && !open ? "text long" : "text"}>${draw(textOf(item), (text) => [...room.mentions(item, text), ...room.emojiIn(text)])}</div>
     ${long && html`<button class="more" onClick=${() => setOpen(!open)} aria-expanded=${!!open}>
-      ${open ? t("messages.showLess") : t("messages.showAll")}</button>`}`;
+      ${open ? t("messages.showLess") : t("messages.showAll")}</button>`}
+    ${!inBubble && attached}`;
 }
 
 // near is the message while the pointer or the focus is on it.
@@ -208,7 +214,9 @@ const reaction = ({ text, count: n }, own, toggle, room, near) => html`<li key=$
 
 const Replies = ({ item, room, drafted }) => html`<button class="replies" onClick=${() => room.openThread(item)}>
   ${item.note?.repliers?.map((user) => html`<${Avatar} key=${user} id=${user} name=${room.fullName(user)} size="xs" />`)}
-  ${item.note?.replies > 0 && html`<b>${t("messages.replyCount", { count: item.note.replies })}</b>`}
+  ${item.note?.replies > 0 && html`<b>${t("messages.replyCount", { count: item.note.replies })}</b>
+    <${NewReplies} model=${room.model} room=${room.conversation} root=${item.seq} />
+    ${item.note.replied > 0 && html`<span class="soft cut">${t("messages.lastReply", { time: shortTime(item.note.replied) })}</span>`}`}
   ${drafted && html`<span class="draft">${t("drafts.draft")}</span>`}</button>`;
 
 // The message that is answered, in one line. It is read when it is not here.

@@ -2,7 +2,7 @@
 // thread.
 import { html, useEffect, useMemo, useRef, useState } from "../ui/view.js";
 import { rosterOf } from "../../sdk/compose/audience.js";
-import { structureOf } from "../../sdk/index.js";
+import { structureOf, writtenAt } from "../../sdk/index.js";
 import { toggleReaction } from "../../sdk/messages/actions.js";
 import { borrowTime, newDay, joined } from "../../sdk/messages/grouping.js";
 import { highlightsOf } from "../../sdk/messages/highlight.js";
@@ -15,6 +15,7 @@ import { userGroupsOf } from "../../sdk/state/user-groups.js";
 import { Encryption } from "../encryption/loader.js";
 import { errorText } from "../i18n/error-text.js";
 import { t } from "../i18n/translate.js";
+import { day } from "../lib/format.js";
 import { useChanges } from "../lib/observable.js";
 import { messageLayout } from "../settings/appearance.js";
 import { lazy } from "../ui/lazy.js";
@@ -61,8 +62,9 @@ export function useMessages({ model, room, log = room.log, draft, jump, openThre
     borrowTime(item, before);
     const isFirstNew = from && item.seq >= from.seq && !(before?.seq >= from.seq);
     const beforeNew = from && after?.seq >= from.seq && !(item.seq >= from.seq);
+    const dayIsImplied = quoted && !before && day(writtenAt(item)) === day(Date.now()); // an excerpt that begins today needs no heading
     return [
-      newDay(before, item) && html`<${DaySeparator} key=${`day ${keyOf(item)}`} item=${item} onPick=${onDay} />`,
+      newDay(before, item) && !dayIsImplied && html`<${DaySeparator} key=${`day ${keyOf(item)}`} item=${item} onPick=${onDay} />`,
       isFirstNew && html`<${UnreadSeparator} key="new" n=${from.count} />`,
       (item.run || item.late) && html`<${Encryption} part="TimelineNotice" key="line ${keyOf(item)}" model=${model} room=${room} item=${item} />`,
       isMessage(item)
@@ -103,6 +105,7 @@ function shared({ model, room, draft, setFailure, setDialog, leave, targetOf }) 
   const { members, complete } = rosterOf(audienceIn(model, room));
   const groups = userGroupsOf(client);
   const context = { me, members, complete, groups: groups.all, person: (user) => people.person(user), name: (user) => people.name(user) };
+  const mayBeNewGroup = (word) => !members.has(word) && (complete || (!groups.isHandle(word) && people.unknown(word)));
   const writable = room.lively && room.writable && !room.row.blocked;
   const pins = new Set(room.info?.pinned);
   const failed = (error) => setFailure(errorText(error));
@@ -120,7 +123,7 @@ function shared({ model, room, draft, setFailure, setDialog, leave, targetOf }) 
     mentions(item, text) {
       if (!/[@＠]/.test(text)) return []; // most messages then need no parsing of their metadata
       const { mentions = item.mentions, everyone = item.everyone } = structureOf(item);
-      if (complete && mentions?.some((word) => !members.has(word))) groups.refresh(groupsMaxAge); // it may be a new user group
+      if (mentions?.some(mayBeNewGroup)) groups.refresh(groupsMaxAge);
       return highlightsOf(text, { mentions, everyone, editedText: item.note?.edited && item.note.text }, context);
     },
     emojiIn: (text) => (room.private ? [] : (model.emoji?.rangesIn(text) ?? [])),

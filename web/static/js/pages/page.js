@@ -63,7 +63,7 @@ function useReturnToItem(model, scroller, returned) {
 /** @param {any} event @param {() => void} onClose */
 function handleKey(event, onClose) {
   const { key, target, currentTarget: page } = event;
-  if (event.defaultPrevented || event.altKey || event.shiftKey || target.closest("dialog, select, .menu, .code")) return;
+  if (event.defaultPrevented || event.altKey || event.shiftKey || target.closest("dialog, select, .menu")) return;
   const step = { ArrowDown: 1, ArrowUp: -1 }[key];
   const all = step ? [...page.querySelectorAll(stops)] : [];
   if (key === "Escape") onClose();

@@ -1,7 +1,6 @@
 // The threads that the user follows, and those with a draft.
 import { html, useEffect, useRef, useState } from "../ui/view.js";
 import { plainLine } from "../../sdk/messages/blocks.js";
-import { mentionsUser } from "../../sdk/reading.js";
 import { followThread, markThread } from "../../sdk/threads.js";
 import { withNotes } from "../../sdk/state/entries.js";
 import { errorText } from "../i18n/error-text.js";
@@ -9,6 +8,7 @@ import { rich, t } from "../i18n/translate.js";
 import { shortTime } from "../lib/format.js";
 import { useChanges } from "../lib/observable.js";
 import { inOneLine } from "../messages/markdown.js";
+import { RepliesBadge, useUnreadReplies } from "../messages/new-replies.js";
 import { shortName } from "../people/names.js";
 import { addressOf } from "../shell/links.js";
 import { IconButton } from "../ui/icon-button.js";
@@ -16,15 +16,12 @@ import { Icon } from "../ui/icons.js";
 import { FollowedThreads, keyOf } from "./followed-threads.js";
 import { memoryOf } from "./memory.js";
 import { EmptyPage, Page, Problem } from "./page.js";
-import { readUnreadReplies } from "./unread-replies.js";
 import { useStableOrder } from "./use-stable-order.js";
 
 /** @import { Excerpt, FollowedThread } from "../../sdk/threads.js" */
 /** @import { Model } from "../state/model.js" */
 /** @import { Room } from "../state/room.js" */
 /** @import { PageProps } from "./page.js" */
-
-const countedMax = 100; // unread replies of a thread
 
 /** Returns the decrypted message for an excerpt from an encrypted conversation. @param {Model} model @param {Room} room @param {number} seq */
 function useDecrypted(model, room, seq) {
@@ -46,23 +43,12 @@ function Preview({ model, room, excerpt }) {
   return rich("list.preview", { text: [inOneLine(message)], name: html`<bdi translate="no">${shortName(model.people.name(message.sender))}</bdi>` });
 }
 
-/** Returns the unread replies of a thread once they are loaded. @param {Model} model @param {FollowedThread} thread */
-function useUnreadReplies({ client }, { conv, latest, unread }) {
-  const [replies, setReplies] = useState(null);
-  useEffect(() => {
-    let current = true;
-    if (unread) readUnreadReplies(client, conv, latest.seq, countedMax).then((found) => current && setReplies(found), () => {}); // the badge has no number
-    return () => (current = false);
-  }, [unread, latest.seq]);
-  return unread ? replies : null;
-}
-
 /** @param {Pick<PageProps, "model" | "open" | "selected"> & {thread: FollowedThread, onChange: (request: Promise<void>) => void}} props */
 function ThreadRow({ model, thread, open, selected, onChange }) {
   const { conv, root, latest, replies, unread } = thread;
   const room = model.room(conv);
   const item = keyOf(thread);
-  const fresh = useUnreadReplies(model, thread);
+  const fresh = useUnreadReplies(model, conv, unread ? latest.seq : 0);
   const counted = fresh && !fresh.more;
   const preview = (excerpt) => html`<${Preview} key=${excerpt.seq} model=${model} room=${room} excerpt=${excerpt} />`;
   return html`<li class=${unread ? "fresh" : null} data-item=${item}>
@@ -71,9 +57,7 @@ function ThreadRow({ model, thread, open, selected, onChange }) {
         ${room.private && html`<${Icon} name="lock" s label=${t("common.encrypted")} />`}<time class="num">${shortTime(latest.time_ms)}</time></span>
       <span class="cut soft" dir="auto">${root ? preview(root) : html`<i>${t("thread.rootUnavailable")}</i>`}</span>
       <span class="cut latest" dir="auto">${preview(latest)}</span></button>
-    <footer>${fresh?.entries.some((reply) => mentionsUser(model.client, reply)) &&
-        html`<span class="badge mention" role="img" aria-label=${t("list.mentioned")}>@</span>`}
-      ${unread && html`<span class="badge">${counted ? t("conversation.newCount", { count: fresh.entries.length }) : t("conversation.newReplies")}</span>`}
+    <footer>${unread && html`<${RepliesBadge} model=${model} replies=${fresh} />`}
       <span class="grow soft">${replies && t("messages.replyCount", { count: replies })}</span>
       ${counted && html`<${IconButton} icon="check" s label=${t("notifications.markRead")}
         onClick=${() => onChange(markThread(model.client, conv, fresh.upTo, latest.seq))} />`}

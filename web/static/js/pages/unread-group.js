@@ -105,11 +105,11 @@ export function UnreadGroup({ model, room, open, onDialog }) {
   const { unread: count, threads } = room.row;
   const summary = count ? t("list.unreadCount", { count }) : threads ? t("list.newThreadReplies") : t("list.markedUnread");
   return html`<li data-item=${room.id} data-conv=${room.id} aria-busy=${busy}>
-    <header><h3 class="grow"><button class="unread-title" onClick=${openRoom}><${RoomAvatar} model=${model} room=${room} size="s" />
-        <span class="grow"><b class="cut" dir="auto" translate="no">${title}</b><small class="soft cut">${summary}</small></span>
+    <header><h3 class="grow"><button class="unread-title" onClick=${openRoom}><${RoomAvatar} model=${model} room=${room} size="xs" />
+        <b class="cut" dir="auto" translate="no">${title}</b><small class="soft cut">${summary}</small>
         ${room.private && html`<${Icon} name="lock" s label=${t("common.encrypted")} />`}
         ${room.muted && html`<${Icon} name="mute" s label=${t("list.muted")} />`}</button></h3>
-      <button class="btn s mark-read" aria-disabled=${busy} onClick=${markRead}><${Icon} name="check" s />
+      <button class="btn bare s mark-read" aria-disabled=${busy} onClick=${markRead}><${Icon} name="check" s />
         <span class="sr mark-read-label">${t("notifications.markRead")}</span><span class="sr" translate="no">: ${title}</span></button></header>
     <${Problem} text=${marking.error} />${content()}</li>`;
 }

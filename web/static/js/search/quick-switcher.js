@@ -38,7 +38,8 @@ export function QuickSwitcher({ model, query, setQuery, open, go }) {
   const known = all.filter(isUsual).map((room) => room.other);
   const remote = usePeople(model, query);
   const listed = rooms.filter(isUsual).map((room) => room.other);
-  const others = ranked(merged(knownAs(model.people, query, [me, ...known]), remote.users, [me, ...listed]), rankOfUser, roomsMax);
+  const familiar = knownAs(people, query, [me, ...known]).filter((user) => !people.unknown(user)); // such as the handle of a deleted user group
+  const others = ranked(merged(familiar, remote.users, [me, ...listed]), rankOfUser, roomsMax);
   const [found] = useSearch(model, query);
   const channelName = accountMay(model.client).browse && query.length <= queryMax ? query.trim() : null;
   const directory = useChannels(model, channelName, directoryPage);

@@ -53,7 +53,7 @@ function StatusForm({ model }) {
     const saved = await setStatus(model.session, { emoji, text, expires_ms: form.expiry ? expiries[form.expiry][1](model.client.now()) : kept });
     setStored(saved);
     reset();
-    model.people.doubt(model.me);
+    model.people.set(model.me, { ...model.people.profile(model.me), status: saved });
     return saved.text || saved.emoji ? t("availability.statusSaved") : t("availability.statusCleared");
   };
   const option = (/** @type {string} */ value, /** @type {string} */ text) => html`<option value=${value} selected=${value === form.expiry}>${text}</option>`;

@@ -33,6 +33,7 @@ import { SSOLink } from "./sso-link.js";
 /** @type {Record<string, [icon: string, title: string, Page: Function]>} */
 const pages = {
   profile: ["user", t("settings.profile"), Profile],
+  status: ["smile", t("settings.availability"), Availability],
   notifications: ["bell", t("common.notifications"), NotificationSettings],
   blocked: ["ban", t("settings.blockedUsers"), BlockedUsers],
   devices: ["laptop", t("settings.devices"), Devices],
@@ -41,7 +42,6 @@ const pages = {
   security: ["key", t("twoFactor.title"), TwoFactor],
   sso: ["link", t("ssoLink.title"), SSOLink],
   look: ["theme", t("settings.appearance"), Look],
-  status: ["clock", t("settings.availability"), Availability],
 };
 
 export function Settings({ model, at, go, onSignOut }) {

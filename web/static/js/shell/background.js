@@ -1,5 +1,6 @@
 // Behavior of the whole page that the first render does not need, and that is therefore not part of the first load.
 import { html, useEffect, useLayoutEffect } from "../ui/view.js";
+import { userGroupsOf } from "../../sdk/state/user-groups.js";
 import { references } from "../channels/references.js";
 import { locale } from "../i18n/translate.js";
 import { day } from "../lib/format.js";
@@ -58,6 +59,7 @@ export function Background(props) {
   useLayoutEffect(() => keepFocus({ home: ".talk textarea", onMove: chooseFocused }), []);
   useEffect(() => sidebarSettings(props.model).start(), [props.model]);
   useEffect(() => guardUnsaved(props.model.client), [props.model]);
+  useEffect(() => void userGroupsOf(props.model.client).refresh(), [props.model]); // no list of people may offer their handles
   useEffect(() => watchClock(props.model), [props.model]);
   useEffect(() => {
     const ended = new AbortController();

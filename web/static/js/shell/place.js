@@ -1,5 +1,6 @@
 // What the address shows, and the ways to change it.
 import { useLayoutEffect, useRef, useState } from "../ui/view.js";
+import { useMedia } from "../ui/use-media.js";
 import { addressOf } from "./links.js";
 
 /**
@@ -10,6 +11,7 @@ import { addressOf } from "./links.js";
  * @property {boolean} [first] the user has not moved on within the conversation
  */
 
+export const phone = matchMedia("(max-width: 759px)"); // shows one pane at a time
 const wide = matchMedia("(min-width: 1000px)"); // has room for a page beside a conversation
 
 // /c/ID, /c/ID/1188 (a message), /c/ID/info (a panel), /c/ID/thread/1188, /c/ID/search, /#search?q=tea, /#unread, /#settings/devices
@@ -42,7 +44,7 @@ export const origin = () => history.state ?? {};
 /** Returns the current place, and the page to show, which may be beside a conversation. */
 export function usePlace() {
   const [place, setPlace] = useState(() => placeOf(here()));
-  const [, setWide] = useState(wide.matches);
+  const isWide = useMedia(wide);
   const page = useRef(null);
   /** The origin lasts while the user stays in the conversation. @param {string} next @param {Origin} [given] */
   const go = (next, given) => {
@@ -58,20 +60,20 @@ export function usePlace() {
     go(origin().from || "/", {});
     moved();
   };
+  /** Like `go`, but adds nothing to the browser's history. @param {string} next */
+  const replace = (next) => {
+    history.replaceState({}, "", next);
+    setPlace(placeOf(next));
+  };
   const closePanel = () => (origin().first ? back() : go(addressOf(place.conv)));
   useLayoutEffect(() => {
-    const resized = () => setWide(wide.matches);
     addEventListener("popstate", moved);
-    wide.addEventListener("change", resized);
-    return () => {
-      removeEventListener("popstate", moved);
-      wide.removeEventListener("change", resized);
-    };
+    return () => removeEventListener("popstate", moved);
   }, []);
 
   const { from, item } = origin();
-  const beside = wide.matches && place.conv && from && item ? placeOf(from) : null;
+  const beside = isWide && place.conv && from && item ? placeOf(from) : null;
   if (place.view || !beside) page.current = place.view ? place : null;
   else if (identityOf(page.current) !== identityOf(beside)) page.current = beside; // otherwise it keeps its state
-  return { place, page: page.current, go, back, closePanel };
+  return { place, page: page.current, go, replace, back, closePanel };
 }

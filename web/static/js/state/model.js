@@ -245,6 +245,11 @@ export class Model extends Observable {
     return [...this.list(), ...archived.sort((a, b) => b.row.time - a.row.time)];
   }
 
+  /** Whether somebody has just aimed at the list. */
+  get held() {
+    return this.#held;
+  }
+
   /** Keeps the order of the list while somebody aims at it. @param {number} ms for how long from now */
   hold(ms) {
     clearTimeout(this.#timers.sort);

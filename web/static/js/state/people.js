@@ -1,5 +1,6 @@
 import { html } from "../ui/view.js";
 import { Profiles } from "../../sdk/state/profiles.js";
+import { userGroupsOf } from "../../sdk/state/user-groups.js";
 import { t } from "../i18n/translate.js";
 import { newLabels } from "../people/names.js";
 
@@ -19,6 +20,12 @@ export class People extends Profiles {
     });
     this.#model = model;
     this.#labels = labels;
+  }
+
+  /** Returns the users to offer wherever a person is picked. */
+  known() {
+    const groups = userGroupsOf(this.#model.client);
+    return super.known().filter((id) => !groups.isHandle(id, this.profile(id)?.name));
   }
 
   name(user) {
