@@ -50,7 +50,7 @@ func (d *document) notify(user chat.UserID) {
 // mentionMember returns the text for <@id> or <@id|label>. The label helps if the ID is that of a Slack user who was not imported.
 func (d *document) mentionMember(id, label string) string {
 	user := d.request.member(id, label)
-	if user == "" && IsUserID(id) {
+	if user == "" {
 		d.request.unreached = append(d.request.unreached, firstName(label, id))
 	}
 	if user == "" && label == "" && chat.ValidUserID(id) {
@@ -92,8 +92,18 @@ func (d *document) mentionNames(prose string) {
 			d.broadcast(strings.ToLower(word))
 		} else if user := d.request.member(word); user != "" {
 			d.notify(user)
+		} else {
+			d.request.addWord(word)
 		}
 	})
+}
+
+// addWord records a plain @word that names no member. It may still be the ID of a user who is not in the conversation.
+func (r *request) addWord(word string) {
+	name := chat.UserID(strings.ToLower(word))
+	if chat.ValidUserID(string(name)) && len(r.words) < chat.MentionsMax && !slices.Contains(r.words, name) {
+		r.words = append(r.words, name)
+	}
 }
 
 // proseOf returns the ordinary text of a line that [document.inline] has split, with NUL in place of code, links and references.

@@ -1,8 +1,10 @@
 package slackmsg
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -27,6 +29,13 @@ type Request struct {
 	ImageURL  any `json:"image_url"`
 	Footer    any `json:"footer"`
 	Color     any `json:"color"`
+	Actions   any `json:"actions"`
+
+	// Scripts that were written for chatnode's own API use the fields of its messages.
+	Mentions any `json:"mentions"`
+	Everyone any `json:"everyone"`
+	Buttons  any `json:"buttons"`
+	Poll     any `json:"poll"`
 
 	Omitted []string `json:"-"` // names the parts of the request that the caller could not deliver
 }
@@ -35,25 +44,38 @@ type Request struct {
 type request struct {
 	members   Members // has an entry for each name that was looked up, which is empty unless it names a member
 	omitted   []string
-	unreached []string // the mentioned Slack users and user groups that are not members
+	unreached []string      // the mentions that notify nobody
+	words     []chat.UserID // see [request.addWord]
 }
 
 // Members maps a name in a mention to the member whom it identifies. The name is a user ID of chatnode or of Slack.
 type Members map[chat.UserID]chat.UserID
 
-// Convert converts the request. If it contains mentions, Convert calls resolve once with their sorted names.
-func (r *Request) Convert(resolve func(names []chat.UserID) (Members, error)) (Result, error) {
+// Audience answers questions about the conversation to which a [Request] is posted.
+type Audience struct {
+	// Resolve receives the sorted names of everything that may be a mention.
+	Resolve func(names []chat.UserID) (Members, error)
+	// Unreached returns those of the mentions that notify nobody, and those of the words that name a user outside the conversation.
+	Unreached func(mentions, words []chat.UserID) []chat.UserID
+}
+
+// Convert converts the request. If it contains mentions, Convert calls each function of the audience once.
+func (r *Request) Convert(audience Audience) (Result, error) {
 	members := Members{}
 	d := r.parse(members)
-	if len(members) > 0 {
-		found, err := resolve(slices.Sorted(maps.Keys(members)))
-		if err != nil {
-			return Result{}, err
-		}
-		for name, user := range found {
-			members[name], members[user] = user, user
-		}
-		d = r.parse(members)
+	if len(members) == 0 {
+		return d.writeWithNotes(), nil
+	}
+	found, err := audience.Resolve(slices.Sorted(maps.Keys(members)))
+	if err != nil {
+		return Result{}, err
+	}
+	for name, user := range found {
+		members[name], members[user] = user, user
+	}
+	d = r.parse(members)
+	for _, name := range audience.Unreached(d.result.Mentions, d.request.words) {
+		d.request.unreached = append(d.request.unreached, string(name))
 	}
 	return d.writeWithNotes(), nil
 }
@@ -73,10 +95,39 @@ func (r *Request) parse(members Members) *document {
 	d.addMessage(m)
 	d.addAttachment(object{
 		"pretext": r.Pretext, "title": r.Title, "title_link": r.TitleLink, "fields": r.Fields, "image_url": r.ImageURL, "footer": r.Footer, "color": r.Color,
+		"actions": r.Actions,
 	})
 	d.gap = true
 	d.addMarkdown(obj(r.Props)["card"])
+	d.addOwnFields(r)
 	return d
+}
+
+// addOwnFields adds the fields of chatnode's own messages. A webhook receives nothing, so buttons would promise an action that no one
+// takes, and no one could close its poll. Their texts are shown instead.
+func (d *document) addOwnFields(r *Request) {
+	for _, name := range appendItems(nil, r.Mentions) {
+		if name, _ := name.(string); name != "" {
+			d.mentionMember(strings.TrimPrefix(name, "@"), "")
+		}
+	}
+	d.broadcast(oneLine(r.Everyone))
+
+	var buttons []object
+	for _, b := range objects(r.Buttons) {
+		label := cmp.Or(oneLine(b["label"]), oneLine(b["text"]))
+		buttons = append(buttons, object{"type": "button", "url": b["url"], "text": object{"type": "plain_text", "text": label}})
+		if oneLine(b["url"]) == "" {
+			d.omit("buttons (send them as a bot)")
+		}
+	}
+	d.gap = true
+	d.addLine(d.joinElements(buttons, separator))
+
+	for _, option := range array(obj(r.Poll)["options"]) {
+		d.addLine([]span{{text: "• " + oneLine(option)}})
+		d.omit("poll (send it as a bot)")
+	}
 }
 
 // omit records content that cannot be shown.
@@ -87,9 +138,18 @@ func (d *document) omit(what string) {
 	}
 }
 
+const unreachedTitle = "Not notified"
+
+var unreachedNote = regexp.MustCompile(`\n\n\[` + unreachedTitle + `: .*\]`)
+
+// SameContent reports whether two converted texts are equal, apart from their notes about who was not notified.
+func SameContent(a, b string) bool {
+	return unreachedNote.ReplaceAllString(a, "") == unreachedNote.ReplaceAllString(b, "")
+}
+
 // writeWithNotes writes the document, followed by a note about each kind of content that could not be delivered.
 func (d *document) writeWithNotes() Result {
-	notes := listNote("Cannot be shown", d.request.omitted) + listNote("Not notified", d.request.unreached)
+	notes := listNote("Cannot be shown", d.request.omitted) + listNote(unreachedTitle, d.request.unreached)
 	if len(d.result.Mentions) > chat.MentionsMax {
 		d.result.Mentions = d.result.Mentions[:chat.MentionsMax]
 		notes += fmt.Sprintf("\n\n[Only the first %d mentioned members were notified.]", chat.MentionsMax)

@@ -18,13 +18,13 @@ func post(t *testing.T, payload string) Result {
 	if err := json.Unmarshal([]byte(payload), &r); err != nil {
 		t.Fatalf("%s: %v", payload, err)
 	}
-	got, err := r.Convert(func(names []chat.UserID) (Members, error) {
+	got, err := r.Convert(Audience{Unreached: func(_, _ []chat.UserID) []chat.UserID { return nil }, Resolve: func(names []chat.UserID) (Members, error) {
 		found := Members{"UBOB": "bob"}
 		for _, u := range slices.DeleteFunc(names, func(u chat.UserID) bool { return u != "bob" && !strings.HasPrefix(string(u), "ann") }) {
 			found[u] = u
 		}
 		return found, nil
-	})
+	}})
 	if err != nil || !utf8.ValidString(got.Text) || strings.ContainsAny(got.Text, "\x00\r") || utf8.RuneCountInString(got.Text) > chat.TextRunesMax ||
 		len(got.Mentions) > chat.MentionsMax {
 		t.Fatalf("the result is not a valid message: %+v, %v", got, err)
@@ -34,6 +34,7 @@ func post(t *testing.T, payload string) Result {
 
 func TestMentionsInRequests(t *testing.T) {
 	cases := map[string]string{
+		`{"text":"a","mentions":["bob"],"everyone":"here"}`:             "[bob]here",
 		`{"text":"@here @bob"}`:                                         "[]",
 		`{"text":"@channel","parse":"full"}`:                            "[]all",
 		`{"text":"<!all> <@U1|bob> <@Ann> <@cas>"}`:                     "[bob ann cas]all",
@@ -150,6 +151,25 @@ func TestContentInUnusualPlaces(t *testing.T) {
 	}
 }
 
+func TestButtonsAndPollsAreNeverDropped(t *testing.T) {
+	const note = "\n\n[Cannot be shown: buttons (send them as a bot)]"
+	for fields, want := range map[string]string{
+		`"buttons":[{"label":"Yes","value":"secret"},{"label":"<!here>","value":"2"}]`: "a\n\n[Yes] · [<!here>]" + note,
+
+		`"buttons":["Yes"]`:                                                     "a\n\n[Yes]" + note,
+		`"buttons":[{"value":"secret"}]`:                                        "a\n\n[button]" + note,
+		`"buttons":"[{\"label\":\"Yes\"}]"`:                                     "a\n\n[Yes]" + note,
+		`"buttons":[{"label":"Logs","url":"https://a.example"}]`:                "a\n\n[Logs](https://a.example)",
+		`"actions":[{"type":"button","text":"Logs","url":"https://a.example"}]`: "a\n\n[Logs](https://a.example)",
+		`"poll":{"options":["b","c"]}`:                                          "a\n\n• b\n• c\n\n[Cannot be shown: poll (send it as a bot)]",
+		`"buttons":[],"poll":30,"mentions":false,"everyone":true`:               "a",
+	} {
+		if got := post(t, `{"text":"a",`+fields+`}`); got.Text != want || got.Everyone != "" {
+			t.Errorf("%s:\n got %+v\nwant %q", fields, got, want)
+		}
+	}
+}
+
 func TestLimitsAreVisible(t *testing.T) {
 	var members, others strings.Builder
 	for i := range chat.MentionsMax {
@@ -161,8 +181,8 @@ func TestLimitsAreVisible(t *testing.T) {
 		mentions      int
 	}{
 		{`{"text":"` + members.String() + `<@bob>"}`, "@bob\n\n[Only the first 50 mentioned members were notified.]", 50},
-		{`{"text":"` + members.String() + `<@other>"}`, "@other", 50},
-		{`{"text":"` + others.String() + `<@bob>"}`, "@bob", 1},
+		{`{"text":"` + members.String() + `<@other>"}`, "@other\n\n[Not notified: other]", 50},
+		{`{"text":"` + others.String() + `<@bob>"}`, "…]", 1},
 		{`{"text":"` + strings.Repeat("é", chat.TextRunesMax) + `"}`, "é", 0},
 		{`{"text":"` + strings.Repeat("é", chat.TextRunesMax) + `<@bob>"}`, "cut off.]", 1},
 		{`{"text":"a","blocks":` + strings.Repeat(`{"blocks":`, 99) + `"b"` + strings.Repeat("}", 100), "cut off.]", 0},

@@ -228,7 +228,14 @@ func (s *Service) Post(ctx context.Context, r Request) error {
 	if r.LinkNames != "" {
 		p.LinkNames = r.LinkNames
 	}
-	message, err := p.Convert(func(names []chat.UserID) (slackmsg.Members, error) { return s.resolve(ctx, r.Conv, names) })
+	var unreached []chat.UserID
+	message, err := p.Convert(slackmsg.Audience{
+		Resolve: func(names []chat.UserID) (slackmsg.Members, error) { return s.resolve(ctx, r.Conv, names) },
+		Unreached: func(mentions, words []chat.UserID) []chat.UserID {
+			unreached = s.unreached(ctx, r.Conv, mentions, words)
+			return unreached
+		},
+	})
 	if err != nil {
 		return err
 	}
@@ -239,8 +246,8 @@ func (s *Service) Post(ctx context.Context, r Request) error {
 		Conv: r.Conv, Hash: webhook.Hash, ClientID: clientID(r.IdempotencyKey), ContentType: message.ContentType, Text: message.Text,
 		Username: p.username(), Mentions: message.Mentions, Everyone: message.Everyone,
 	}
-	if s.restrictedAtEdge(ctx, r.Conv, &webhook) { // only the retry of a committed message succeeds
-		res, err := propose(ctx, s.deps.Backend, r.Conv, conv.PostWebhook{Conv: cmd.Conv, Hash: cmd.Hash, ClientID: cmd.ClientID, Rejected: true})
+	if s.restrictedAtEdge(ctx, r.Conv, &webhook) {
+		res, err := propose(ctx, s.deps.Backend, r.Conv, onlyAsRetry(&cmd))
 		if res.Code == chat.Forbidden {
 			res = conv.WebhookRestricted()
 		}
@@ -257,16 +264,41 @@ func (s *Service) Post(ctx context.Context, r Request) error {
 		}
 	}
 	if verdict.Rejected {
-		cmd = conv.PostWebhook{Conv: cmd.Conv, Hash: cmd.Hash, ClientID: cmd.ClientID, Rejected: true}
+		cmd = onlyAsRetry(&cmd)
 	} else if verdict.Rewritten {
 		cmd.Text, cmd.Rewritten = verdict.Text, true
 	}
 	if cmd.Groups, err = s.deps.UserGroups.Expand(ctx, &auth.Principal{User: webhook.Sender()}, r.Conv, cmd.Mentions); err != nil {
 		return err
 	}
-	s.escalate(ctx, &cmd)
+	s.escalate(ctx, &cmd, unreached)
 	res, err := propose(ctx, s.deps.Backend, r.Conv, cmd)
+	if res.Code == chat.Conflict {
+		return s.checkRetry(ctx, &cmd, res.Err(op))
+	}
 	return errorOf(verdict.Explain(res), err)
+}
+
+// onlyAsRetry returns a command that succeeds if the message has been committed before, and is rejected otherwise.
+func onlyAsRetry(cmd *conv.PostWebhook) conv.PostWebhook {
+	return conv.PostWebhook{Conv: cmd.Conv, Hash: cmd.Hash, ClientID: cmd.ClientID, Rejected: true}
+}
+
+// checkRetry returns the conflict over an idempotency key, unless the stored message differs only in its note about who was not
+// notified. That note depends on the members, who can change between two attempts.
+func (s *Service) checkRetry(ctx context.Context, cmd *conv.PostWebhook, conflict error) error {
+	res, err := propose(ctx, s.deps.Backend, cmd.Conv, onlyAsRetry(cmd))
+	if err := errorOf(res, err); err != nil {
+		return err
+	}
+	stored, err := read(ctx, s.deps.Backend, reads.Query{Conv: cmd.Conv, All: true, Mode: reads.After, Seq: res.Ack.Seq - 1, Limit: 1})
+	if err != nil {
+		return err
+	}
+	if len(stored.Entries) == 0 || !slackmsg.SameContent(stored.Entries[0].Body.Text, cmd.Text) {
+		return conflict
+	}
+	return nil
 }
 
 // restrictedAtEdge reports whether the webhook is banned or restricted, while the state machine does not check that yet.

@@ -10,16 +10,11 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/service/guest"
-	"github.com/chatnode/chatnode/service/usergroup"
 	"github.com/chatnode/chatnode/shard/router"
 )
 
-const (
-	restoredNotice = "This webhook's messages are being rejected, because the server was restored from a backup. To resume it, an admin of " +
-		"this conversation must take it over under Incoming webhooks. If it was revoked after the backup, revoke it again."
-
-	reachWait = time.Second // the longest delay of an alert while the accounts of the mentioned users are unavailable
-)
+const restoredNotice = "This webhook's messages are being rejected, because the server was restored from a backup. To resume it, an admin of " +
+	"this conversation must take it over under Incoming webhooks. If it was revoked after the backup, revoke it again."
 
 // reportRejected notifies a conversation once a day that it is missing the messages of a webhook whose stop no command has announced.
 func (s *Service) reportRejected(ctx context.Context, id chat.ConvID, w *rows.Webhook, notice string) {
@@ -32,21 +27,12 @@ func (s *Service) reportRejected(ctx context.Context, id chat.ConvID, w *rows.We
 	_, _ = propose(ctx, b, id, cmd) // a later request tries again
 }
 
-// escalate mentions the admins in a message whose mentions reach nobody, because the users are disabled or the user groups have no members
-// here. A tool does not notice that. The text stays the same, so that a retry is still recognized.
-func (s *Service) escalate(ctx context.Context, cmd *conv.PostWebhook) {
-	if len(cmd.Mentions) == 0 || cmd.Everyone != "" || cmd.Groups.TooLarge || s.deps.Backend.Level() < fsm.Level7 {
-		return
-	}
-	brief, cancel := context.WithTimeout(ctx, s.deps.Backend.RoundTrip().Timeout(reachWait))
-	defer cancel()
-	users := slices.Concat(cmd.Mentions, cmd.Groups.Users)
-	slices.Sort(users)
-	reached, err := s.membersAmong(brief, cmd.Conv, slices.Compact(users))
-	if err == nil {
-		reached, err = usergroup.Enabled(brief, s.deps.Backend, reached)
-	}
-	if err == nil && len(reached) == 0 {
+// escalate mentions the admins in a message all of whose mentions are unreached. A tool does not notice that, and members may overlook
+// the note.
+func (s *Service) escalate(ctx context.Context, cmd *conv.PostWebhook, unreached []chat.UserID) {
+	reaches := func(name chat.UserID) bool { return !slices.Contains(unreached, name) }
+	reachesNobody := len(cmd.Mentions) > 0 && cmd.Everyone == "" && !slices.ContainsFunc(cmd.Mentions, reaches)
+	if reachesNobody && !cmd.Groups.TooLarge && s.deps.Backend.Level() >= fsm.Level7 {
 		cmd.Groups.Users = guest.FindResponders(ctx, s.deps.Backend, cmd.Conv)
 	}
 }

@@ -99,7 +99,9 @@ func (p *payload) decodeField(f field) error {
 
 // addFields sets the options and content that a form has outside of the field payload.
 func (p *payload) addFields(fields []field) error {
-	content := map[string]*any{"text": &p.Text, "markdown_text": &p.MarkdownText, "attachments": &p.Attachments, "blocks": &p.Blocks}
+	content := map[string]*any{
+		"text": &p.Text, "markdown_text": &p.MarkdownText, "attachments": &p.Attachments, "blocks": &p.Blocks, "buttons": &p.Buttons,
+	}
 	options := map[string]*any{"username": &p.Username, "link_names": &p.LinkNames, "parse": &p.Parse, "mrkdwn": &p.Mrkdwn}
 	for _, f := range fields {
 		switch target := cmp.Or(content[f.name], options[f.name]); {

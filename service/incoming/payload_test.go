@@ -99,7 +99,10 @@ var requests = []struct{ name, contentType, body, want string }{
 func TestRequests(t *testing.T) {
 	for _, r := range requests {
 		p, err := parsePayload(r.contentType, []byte(r.body))
-		message, _ := p.Convert(func([]chat.UserID) (slackmsg.Members, error) { return slackmsg.Members{}, nil })
+		message, _ := p.Convert(slackmsg.Audience{
+			Resolve:   func([]chat.UserID) (slackmsg.Members, error) { return slackmsg.Members{}, nil },
+			Unreached: func(_, _ []chat.UserID) []chat.UserID { return nil },
+		})
 		if got := message.Text; err != nil || got != r.want {
 			t.Errorf("%s: %v\n got %q\nwant %q", r.name, err, got, r.want)
 		}

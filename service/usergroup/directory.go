@@ -7,7 +7,7 @@
 //
 //	U1  A user group with a SCIM group as its source stores no members. They are read from the provider's roster each time.
 //	U2  A message that mentions only members of its conversation is sent even if the user groups cannot be read.
-//	U3  No response to a guest depends on who is in a user group.
+//	U3  No response to a guest depends on who is in a user group, except for the note on an incoming webhook's mention that reached nobody.
 package usergroup
 
 import (

@@ -33,6 +33,13 @@ test("the sender learns who is absent, or that too many would be notified", () =
   assert.deepEqual(hintsFor(51).hints, [{ kind: "groupRestricted", mention: "@support" }]);
 });
 
+test("the sender learns that a user group has nobody to notify, also after sending and in an edit", () => {
+  const empty = { get: () => ({ present_count: 0, absent: [], absent_count: 0 }) };
+  for (const writing of [{ text: "@support" }, { text: "@support", edit: {} }, { text: "", sent: { text: "@support", mentions: ["support"] } }]) {
+    assert.deepEqual(groupHints(writing, audience, empty, String).hints, [{ kind: "notifiesGroup", mention: "@support", count: 0 }]);
+  }
+});
+
 test("an encrypted draft causes no lookup until it is sent", () => {
   const question = (writing) => groupHints(writing, { ...audience, conv: privateID("ann", "bob") }, new Map(), String).unknown;
   assert.equal(question({ text: "@support" }), undefined);

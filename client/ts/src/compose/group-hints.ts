@@ -34,7 +34,8 @@ export function groupHints(
       if (text) hints.push({ kind: "groupRestricted", mention });
       continue;
     }
-    if (text && !edit) hints.push({ kind: "notifiesGroup", mention, count });
+    const silent = !count && !missed; // no other hint says that nobody is notified, so this one stays after sending
+    if ((text && !edit) || silent) hints.push({ kind: "notifiesGroup", mention, count });
     if (!missed) continue;
     const names = absent.slice(0, listedMax).map((user) => nameOf(user));
     hints.push({ kind: "groupAbsent", mention, names: missed > listedMax ? [...names, `+${missed - listedMax}`] : names });
