@@ -256,6 +256,9 @@ func (c *Cluster) origin(ctx context.Context, u chat.UserID, to *userData) error
 	if e := i.Exported; e.AsOfMS != 0 {
 		to.add("import_profile", object{"name": e.Name, "address": e.Address, "time_ms": e.AsOfMS})
 	}
+	if e := i.Exported; e.PictureID != "" {
+		to.add("import_picture", object{"id": e.PictureID, "version": e.PictureVersion})
+	}
 	return err
 }
 

@@ -216,6 +216,7 @@ var levelFeatures = map[Level][]FeatureArea{
 			"pressing a button without following its thread",
 		}},
 		{"Integrations", []string{"retries of messages whose [labels](../guides/before-send-webhook.md#buttons-and-polls) a webhook rewrites differently each time"}},
+		{"Migration", []string{"importing [profile pictures](migrate-from-slack.md#profile-pictures)"}},
 		{"Operations", []string{"a [preferred zone](three-regions.md#choose-the-preferred-zone) for leaders"}},
 	},
 }

@@ -119,7 +119,7 @@ var (
 	TagEmailCursor      = declare(402, Level5, wholeGroup, advances)
 	TagSetEmailNotices  = declare(403, Level5, keyed, overwrites(ByKey, "email notices"))
 	TagAddAlias         = declare(404, Level5, keyed, adds)
-	TagFollowExport     = declare(405, Level5, keyed, overwrites(ByRouter, "export"))
+	TagFollowExport     = declare(405, Level5, keyed, overwrites(ByRouter, "export")).also(406, Level9)
 	TagLinksRevoked     = declare(415, Level6, keyed, versioned)
 	TagQueueEmail       = declare(430, Level6, keyed, advances)
 	TagDequeueEmail     = declare(431, Level6, keyed, final)

@@ -42,6 +42,7 @@ const (
 	photoQuality   = 85
 	previewQuality = 75
 	blurPixels     = 100
+	avatarSide     = 512 // as in the web client
 )
 
 // Errors returned by [Decode]. The file can still be sent, but without a preview.
@@ -111,6 +112,18 @@ func (p *Picture) Shrunk() (data []byte, width, height int) {
 func (p *Picture) Preview() []byte {
 	for small := resize(p.pixels, previewScale(p.pixels.Rect.Size())); ; small = resize(small, 0.75) {
 		if data := encodePreview(small); len(data) <= chat.PreviewBytesMax {
+			return data
+		}
+	}
+}
+
+// Avatar returns the central square of the image, within the limits for the avatar of a user or conversation.
+func (p *Picture) Avatar() []byte {
+	size := p.pixels.Rect.Size()
+	side := min(size.X, size.Y)
+	square := image.Rect(0, 0, side, side).Add(size.Sub(image.Pt(side, side)).Div(2))
+	for small := resize(p.pixels.SubImage(square), scaleTo(square.Size(), avatarSide, 0)); ; small = resize(small, 0.75) {
+		if data := encodePreview(small); len(data) <= chat.PictureBytesMax {
 			return data
 		}
 	}

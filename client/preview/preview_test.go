@@ -13,6 +13,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client/preview"
 )
 
@@ -98,6 +99,21 @@ func TestUpright(t *testing.T) {
 				t.Errorf("orientation %d, %v: got %s in %d × %d, want %s", orientation, order, got, p.Width, p.Height, want)
 			}
 		}
+	}
+}
+
+func TestAvatar(t *testing.T) {
+	avatar := decode(t, photo(t, 1600, 800, 6, binary.BigEndian)).Avatar()
+	m := pixels(t, avatar)
+	if topRight, _, _, _ := m.At(400, 100).RGBA(); topRight > 0x1000 || m.Bounds().Size() != image.Pt(512, 512) || bytes.Contains(avatar, []byte(latitude)) {
+		t.Errorf("a rotated photo with a location became %v, with the color %x", m.Bounds(), topRight)
+	}
+	random := rand.New(rand.NewPCG(1, 2))
+	noise := paint(600, 600, func(_, _ int) color.NRGBA {
+		return color.NRGBA{uint8(random.Uint32()), uint8(random.Uint32()), 0, uint8(random.Uint32())}
+	})
+	if avatar := decode(t, asPNG(t, noise)).Avatar(); len(avatar) > chat.PictureBytesMax {
+		t.Errorf("an incompressible image became %d bytes", len(avatar))
 	}
 }
 

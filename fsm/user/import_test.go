@@ -37,9 +37,29 @@ func TestGoldenAccountUpdates(t *testing.T) {
 		"aa19170a03616e6e1208080112016e1a01611a01702201772802": user.FollowExport{
 			User: "ann", Exported: user.Exported{AsOfMS: 1, Name: "n", Address: "a"}, Profile: []byte("p"), ProfileWas: []byte("w"), Vouch: 2,
 		},
+		"b219100a03616e6e12062a0169320176320178": user.FollowExport{
+			User: "ann", Exported: user.Exported{PictureID: "i", PictureVersion: "v"}, Picture: []byte("x"),
+		},
 	} {
 		if got := hex.EncodeToString(fsm.Encode(nil, c)); got != want {
 			t.Errorf("encoding = %s, want %s", got, want)
+		}
+	}
+}
+
+// The user changes their profile after the node has read it.
+func TestImportedPictureYieldsToTheUser(t *testing.T) {
+	l, version := newLog(t), chat.PictureVersion([]byte("image"))
+	l.do(fsm.RaiseLevel{To: fsm.Level9}, chat.OK)
+	l.do(user.ImportAccount{User: "ann", Origin: "U1"}, chat.OK)
+	l.do(user.SetProfile{User: "ann", Profile: []byte("own")}, chat.OK)
+	for _, step := range []struct{ was, profile, recorded string }{{"", "own", ""}, {"own", version, "1"}} {
+		l.do(user.FollowExport{
+			User: "ann", Exported: user.Exported{PictureID: "1", PictureVersion: version},
+			Profile: []byte(version), ProfileWas: []byte(step.was), Picture: []byte("image"),
+		}, chat.OK)
+		if i, err := user.ReadImported(l.Store, group, "ann"); err != nil || string(i.Profile) != step.profile || i.Exported.PictureID != step.recorded {
+			t.Errorf("replacing the profile %q: %+v, %v", step.was, i, err)
 		}
 	}
 }

@@ -22,6 +22,9 @@ type Exported struct {
 	Name    string
 	Address string
 	Guest   bool // feature level 6
+
+	PictureID      string // the importer's identifier of the last picture; feature level 9
+	PictureVersion string // its [chat.PictureVersion]
 }
 
 // Walk implements [fsm.Walker].
@@ -30,6 +33,8 @@ func (e *Exported) Walk(f *fsm.Codec) {
 	fsm.Text(f, 2, &e.Name)
 	fsm.Text(f, 3, &e.Address)
 	fsm.Bool(f, 4, &e.Guest)
+	fsm.Text(f, 5, &e.PictureID)
+	fsm.Text(f, 6, &e.PictureVersion)
 }
 
 // FollowExport replaces the row [Exported] of an imported account, and removes the former address if it differs. The caller frees and claims
@@ -39,6 +44,7 @@ type FollowExport struct {
 	Exported            Exported
 	Profile, ProfileWas []byte // a Profile that is not empty replaces ProfileWas, but no other
 	Vouch               uint64 // unless 0, the [Address.Number] with which the address of an unclaimed account becomes verified
+	Picture             []byte // the avatar image that Profile refers to, which is stored only together with it; feature level 9
 }
 
 // Walk implements [fsm.Walker].
@@ -48,10 +54,16 @@ func (c *FollowExport) Walk(f *fsm.Codec) {
 	fsm.Bytes(f, 3, &c.Profile)
 	fsm.Bytes(f, 4, &c.ProfileWas)
 	fsm.Uint(f, 5, &c.Vouch, math.MaxUint64)
+	fsm.Bytes(f, 6, &c.Picture)
 }
 
 // Tag implements [fsm.Command].
-func (FollowExport) Tag() fsm.Tag { return fsm.TagFollowExport }
+func (c FollowExport) Tag() fsm.Tag {
+	if c.Exported.PictureID != "" {
+		return fsm.TagFollowExport.At(fsm.Level9)
+	}
+	return fsm.TagFollowExport
+}
 
 // AppendBody implements [fsm.Command].
 func (c FollowExport) AppendBody(b []byte) []byte { return fsm.Write(b, c) }
@@ -61,6 +73,11 @@ func (c FollowExport) user() chat.UserID { return c.User }
 func (in *change) followExport(c FollowExport) (fsm.Result, error) {
 	was, err := ReadImported(in.W, in.Group, in.User)
 	c.Exported.AsOfMS = max(c.Exported.AsOfMS, was.Exported.AsOfMS, 1)
+	setsProfile := len(c.Profile) > 0 && bytes.Equal(was.Profile, c.ProfileWas)
+	setsPicture := setsProfile && len(c.Picture) > 0
+	if !setsPicture { // recording a picture that is not stored would make it look as if the user had removed it
+		c.Exported.PictureID, c.Exported.PictureVersion = was.Exported.PictureID, was.Exported.PictureVersion
+	}
 	row, former, address := fsm.Write(nil, c.Exported), was.Exported.Address, c.Exported.Address
 	switch {
 	case err != nil:
@@ -69,6 +86,11 @@ func (in *change) followExport(c FollowExport) (fsm.Result, error) {
 		return fsm.Refuse(chat.Invalid, "the account was not imported, or its description is too long"), nil
 	case in.Flags&(Admin|Roles) != 0 && (address != former || c.Vouch != 0):
 		return fsm.Refuse(chat.Forbidden, "an import cannot change the email address of a user who has an administrative role"), nil
+	}
+	if setsPicture { // first, because it can be rejected
+		if res, err := in.picture(SetPicture{Picture: c.Picture, Profile: c.Profile}); err != nil || res.Refused() {
+			return res, err
+		}
 	}
 	if former != "" && former != address {
 		_, err = in.handle(SetHandle{Handle: former, Remove: true})
@@ -81,7 +103,7 @@ func (in *change) followExport(c FollowExport) (fsm.Result, error) {
 		verified := Address{Address: address, Number: c.Vouch, VerifiedMS: max(in.TimeMS, 1)}
 		err = errors.Join(err, set(in.W, in.key(kindAddress, address), fsm.Write(nil, verified)))
 	}
-	if err = errors.Join(err, set(in.W, in.key(kindExported, ""), row)); err != nil || len(c.Profile) == 0 || !bytes.Equal(was.Profile, c.ProfileWas) {
+	if err = errors.Join(err, set(in.W, in.key(kindExported, ""), row)); err != nil || !setsProfile || setsPicture {
 		return fsm.Result{}, err
 	}
 	return in.profile(SetProfile{Profile: c.Profile})

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"net/url"
 	"slices"
 	"strings"
 
@@ -126,8 +125,13 @@ func (s *Provisioning) followProfile(ctx context.Context, u chat.UserID, c Exter
 	if name != "" {
 		id.Name = name
 	}
-	avatar := "/v1/users/" + url.PathEscape(string(u)) + "/picture?v=" + chat.PictureVersion(c.Picture)
-	repaint := c.Picture != nil && avatar != ownAvatar && ownAvatar == id.Avatar
+	avatar := avatarPath(u, chat.PictureVersion(c.Picture))
+	repaint := c.Picture != nil && avatar != ownAvatar
+	if repaint && ownAvatar != id.Avatar { // it is the user's choice, unless it comes from an import
+		if repaint, err = s.hasImportedAvatar(ctx, u, ownAvatar); err != nil {
+			return err
+		}
+	}
 	if repaint {
 		profile["avatar"] = avatar
 	}

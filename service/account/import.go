@@ -116,7 +116,7 @@ func (s *Provisioning) createImported(ctx context.Context, a imports.Account, dr
 		i.Account.Flags, i.Account.DisabledInExport = user.Disabled, true
 	}
 	if a.Name != "" {
-		i.Profile = withName(nil, a.Name)
+		i.Profile = withField(nil, "name", a.Name)
 	}
 	if dryRun {
 		return i, nil

@@ -52,6 +52,7 @@ func (s *Directory) ImportedAccounts(ctx context.Context, after chat.UserID) (pa
 	}
 	page.Users, page.Updates = make([]imports.KnownAccount, len(accounts)), s.deps.Store.Level() >= fsm.Level5
 	page.Guests, page.Permissions = s.deps.Store.Level() >= fsm.Level6, s.deps.Store.Level() >= fsm.Level7
+	page.Pictures = s.deps.Store.Level() >= fsm.Level9
 	all, ctx := errgroup.WithContext(ctx)
 	all.SetLimit(importReadsMax)
 	for n := range accounts {

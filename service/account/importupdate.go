@@ -31,11 +31,15 @@ func (s *Provisioning) followExport(ctx context.Context, a imports.Account, was 
 		if a.Email != "" {
 			c.Email = imports.Unsupported
 		}
+		if a.Picture != nil {
+			c.Picture = imports.Unsupported
+		}
 		return c, nil
 	}
 	u := exportUpdate{s, o, was, user.FollowExport{User: a.User, Exported: was.Exported}, !a.Latest && a.AsOfMS != 0 && a.AsOfMS < was.Exported.AsOfMS}
 	u.next.Exported.AsOfMS = max(min(a.AsOfMS, s.clusterNow().UnixMilli()), was.Exported.AsOfMS, 1)
 	c.Name = u.name(a.Name)
+	c.Picture = u.picture(a.Picture)
 	if !u.outdated && a.Guest != was.Exported.Guest { // the state machine converts the account, before it is enabled below
 		u.next.Exported.Guest = a.Guest
 		if a.Guest && !o.DryRun {
@@ -82,7 +86,7 @@ func (u *exportUpdate) name(name string) imports.Outcome {
 	if own == name || u.was.Exported.AsOfMS == 0 && u.was.Unclaimed { // imports below feature level 5 did not record the name
 		*last = cmp.Or(own, *last)
 	}
-	profile := withName(u.was.Profile, name)
+	profile := withField(u.was.Profile, "name", name)
 	switch {
 	case name == "" || name == *last:
 		return ""
@@ -95,13 +99,13 @@ func (u *exportUpdate) name(name string) imports.Outcome {
 	return imports.Updated
 }
 
-// withName returns a profile with another display name.
-func withName(stored []byte, name string) []byte {
+// withField returns a profile in which one field has another value.
+func withField(stored []byte, field, value string) []byte {
 	var fields map[string]json.RawMessage
 	if json.Unmarshal(stored, &fields) != nil || fields == nil {
 		fields = map[string]json.RawMessage{}
 	}
-	fields["name"], _ = json.Marshal(name) // cannot fail
+	fields[field], _ = json.Marshal(value) // cannot fail
 	stored, _ = json.Marshal(fields)       // likewise
 	return stored
 }

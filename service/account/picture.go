@@ -2,11 +2,20 @@ package account
 
 import (
 	"context"
+	"net/url"
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/user"
 )
+
+// avatarPath returns the avatar in the profile of a user whose image has the given [chat.PictureVersion], or "" if there is none.
+func avatarPath(u chat.UserID, version string) string {
+	if version == "" {
+		return ""
+	}
+	return "/v1/users/" + url.PathEscape(string(u)) + "/picture?v=" + version
+}
 
 // Picture returns a user's avatar image, which is empty if there is none.
 func (s *Directory) Picture(ctx context.Context, u chat.UserID) ([]byte, error) {

@@ -178,6 +178,7 @@ const attachments = `
 	op POST admin/users/import {"users":[{"user":"ida","origin":"slack:1"}],"dry_run":true}
 	op POST admin/users/import {"users":[{"user":"ida","origin":"slack:1","name":"Ida B","email":"ida@example.org","as_of":1,"latest":true}]}
 	op POST admin/users/import {"users":[{"user":"ann","origin":"slack:2","alias":true}]}
+	op POST admin/users/import {"users":[{"user":"ida","origin":"slack:1","picture":{"id":"1"}}],"dry_run":true}
 	op GET admin/users/import
 	op POST admin/users/link {"user":"ida"}
 	op POST admin/import/old {"source":"s","entries":[{"type":"create","time":1,"sender":"ida","kind":"group","members":[{"user":"ann","role":"writer"}]}]}`

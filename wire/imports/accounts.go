@@ -32,6 +32,14 @@ type Account struct {
 	SlackID string `json:"slack_id,omitempty"` // lets incoming webhooks mention the user by this ID, unless another user already has it
 
 	Guest bool `json:"guest,omitempty"` // requires feature level 6
+
+	Picture *Picture `json:"picture,omitempty"` // requires feature level 9; see [AccountsPage.Pictures]
+}
+
+// Picture is the profile picture of an [Account]. It replaces only an earlier imported one.
+type Picture struct {
+	ID    string `json:"id"`              // up to [SourceBytesMax] bytes that change whenever the image does
+	Image []byte `json:"image,omitempty"` // a dry run may omit it, to find out whether it is needed
 }
 
 // AccountsResponse has one element for each account of the request, in the same order.
@@ -75,6 +83,7 @@ type Changes struct {
 	Name     Outcome `json:"name,omitempty"`
 	Email    Outcome `json:"email,omitempty"`
 	Disabled Outcome `json:"disabled,omitempty"`
+	Picture  Outcome `json:"picture,omitempty"`
 }
 
 // Outcome is the result for one value of an [Account].
@@ -87,20 +96,21 @@ const (
 	Outdated    Outcome = "outdated"    // an earlier import had a newer description
 	Unverified  Outcome = "unverified"  // the address was stored, but the user must verify it
 	InUse       Outcome = "in_use"      // another account has the address, or this one has too many
-	Malformed   Outcome = "malformed"   // the address is not valid
+	Malformed   Outcome = "malformed"   // the address or the picture is not valid
 	Protected   Outcome = "protected"   // the account has an administrative role
-	Unsupported Outcome = "unsupported" // the cluster is below feature level 5
+	Unsupported Outcome = "unsupported" // the cluster is below feature level 5, or 9 for a picture
 )
 
 // AccountsPage is a part of the list of accounts that imports have created or used. A page can be empty without being the last.
 type AccountsPage struct {
 	Users   []KnownAccount `json:"users"`
 	Next    chat.UserID    `json:"next,omitempty"`    // the query parameter `after` for the next page
-	Updates bool           `json:"updates,omitempty"` // the feature level allows all fields of [Account] except Guest
+	Updates bool           `json:"updates,omitempty"` // the feature level allows all fields of [Account] except Guest and Picture
 	Guests  bool           `json:"guests,omitempty"`  // the feature level allows [Account.Guest]
 	Issuers []Issuer       `json:"issuers,omitempty"`
 
 	Permissions bool `json:"permissions,omitempty"` // the feature level allows [Entry.Permissions]
+	Pictures    bool `json:"pictures,omitempty"`    // the feature level allows [Account.Picture]
 }
 
 // KnownAccount is an account that an import has created or used.

@@ -22,9 +22,10 @@ import (
 const importHelp = `
 
 The command imports users, channels, direct conversations, threads, reactions,
-pins and attachments, with their original authors and times. It notifies no one.
-If it is interrupted, run it again: it continues without duplicates. A later
-export adds what is new, and does not undo what people have changed here.
+pins, attachments and profile pictures, with their original authors and times.
+It notifies no one. If it is interrupted, run it again: it continues without
+duplicates. A later export adds what is new, and does not undo what people have
+changed here.
 
 Each user gets a new account without a password, unless --users or --sso-prefix
 names another account. Messages cannot be assigned to other accounts later, so
@@ -60,7 +61,7 @@ func (a *app) importCommand() *cobra.Command {
 		Example: `  chatnode import slack export.zip --dry-run
   chatnode import slack export.zip --users users.csv --download-files --links links.csv`,
 	})
-	slackCommand.Flags().BoolVar(&forSlack.download, "download-files", false, "download the attachments, which a Slack export only links to")
+	slackCommand.Flags().BoolVar(&forSlack.download, "download-files", false, "download the attachments and profile pictures, which a Slack export only links to")
 	slackCommand.Flags().StringSliceVar(&forSlack.downloadAllow, "download-allow", nil,
 		"with --download-files: private networks or IP addresses from which files may be downloaded, comma-separated")
 	slackCommand.Flags().BoolVar(&forSlack.SkipFailedDownloads, "skip-failed-downloads", false,

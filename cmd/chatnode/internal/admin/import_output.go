@@ -55,6 +55,9 @@ func (a *app) printImport(r *importer.Report, withLinks bool) error {
 	line(r.Reactions, "reactions")
 	line(r.Pins, "pins")
 	line(r.Attachments, "attachments")
+	if r.Pictures > 0 {
+		line(r.Pictures, "profile pictures")
+	}
 	if r.Emoji > 0 {
 		line(r.Emoji, "custom emoji")
 	}

@@ -79,11 +79,21 @@ func (e busyError) Error() string { return fmt.Sprintf("HTTP status %d", e.statu
 // quotation matches what an error of package http repeats from a response, such as a malformed redirect with the access token.
 var quotation = regexp.MustCompile(` ?"(\\.|[^"\\])*"`)
 
-// download fetches a linked file. It returns the file, the reason to omit it, or an error.
+// downloadLimits bound the effort for one file.
+type downloadLimits struct {
+	bytes    int64
+	attempts int
+}
+
+// download fetches a linked attachment. It returns the file, the reason to omit it, or an error.
 func download(ctx context.Context, c *http.Client, f *source.File) (d *downloaded, omitted source.Reason, err error) {
+	return downloadWithin(ctx, c, f, downloadLimits{downloadBytesMax, downloadAttemptsMax})
+}
+
+func downloadWithin(ctx context.Context, c *http.Client, f *source.File, limits downloadLimits) (d *downloaded, omitted source.Reason, err error) {
 	policy := backoff.Policy{Min: time.Second, Max: 30 * time.Second, Jitter: true}
 	for attempt := 1; ; attempt++ {
-		if d, omitted, err = downloadOnce(ctx, c, f); err == nil {
+		if d, omitted, err = downloadOnce(ctx, c, f, limits.bytes); err == nil {
 			return d, omitted, nil
 		}
 		if withURL, ok := errors.AsType[*url.Error](err); ok {
@@ -91,7 +101,7 @@ func download(ctx context.Context, c *http.Client, f *source.File) (d *downloade
 		}
 		busy, _ := errors.AsType[busyError](err)
 		proxy, byProxy := errors.AsType[*safedial.ProxyError](err)
-		if attempt == downloadAttemptsMax || byProxy && !temporaryStatus(proxy.Status) || !mono.Sleep(ctx, max(policy.Delay(attempt), busy.retryAfter)) {
+		if attempt == limits.attempts || byProxy && !temporaryStatus(proxy.Status) || !mono.Sleep(ctx, max(policy.Delay(attempt), busy.retryAfter)) {
 			return nil, omitted, fmt.Errorf("cannot download %s (%s): %w", fileName(f.Name), quotation.ReplaceAllString(err.Error(), ""), errDownload)
 		}
 	}
@@ -101,7 +111,7 @@ func temporaryStatus(status int) bool {
 	return status >= http.StatusInternalServerError || status == http.StatusTooManyRequests || status == http.StatusRequestTimeout
 }
 
-func downloadOnce(ctx context.Context, c *http.Client, f *source.File) (_ *downloaded, omitted source.Reason, err error) {
+func downloadOnce(ctx context.Context, c *http.Client, f *source.File, bytesMax int64) (_ *downloaded, omitted source.Reason, err error) {
 	ctx, watchdog := stall.Watch(ctx, transferStall, errors.New("no data for one minute"))
 	defer watchdog.Stop()
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, f.URL, nil)
@@ -123,21 +133,21 @@ func downloadOnce(ctx context.Context, c *http.Client, f *source.File) (_ *downl
 		return nil, goneFile, nil
 	case status != http.StatusOK:
 		return nil, deniedFile, nil
-	case resp.ContentLength > downloadBytesMax:
+	case resp.ContentLength > bytesMax:
 		return nil, oversizeFile, nil
 	}
 	scratch, err := archive.NewScratch()
 	if err != nil {
 		return nil, omitted, err
 	}
-	size, err := io.Copy(scratch, io.LimitReader(watchdog.Reader(resp.Body), downloadBytesMax+1))
+	size, err := io.Copy(scratch, io.LimitReader(watchdog.Reader(resp.Body), bytesMax+1))
 	content := io.NewSectionReader(scratch, 0, size)
 	// Slack may remove metadata from an image, so the size in the export counts only if the response does not mark its own end.
 	unframed := resp.ProtoMajor == 1 && resp.ContentLength < 0 && len(resp.TransferEncoding) == 0 && !resp.Uncompressed
 	switch {
 	case err != nil:
 		err = fmt.Errorf("the transfer failed after %d bytes: %w", size, err)
-	case size > downloadBytesMax:
+	case size > bytesMax:
 		omitted = oversizeFile
 	case isSignInPage(resp, content, f):
 		omitted = deniedFile

@@ -99,6 +99,9 @@ func Run(ctx context.Context, export *source.Export, tally *source.Tally, o Opti
 	if err := r.importEmoji(ctx); err != nil {
 		return nil, fmt.Errorf("the import stopped at the custom emoji, and the same command continues it: %w", err)
 	}
+	if err := r.importPictures(ctx, users); err != nil { // last, so that slow downloads delay no history
+		return nil, fmt.Errorf("the import stopped at the profile pictures, and the same command continues it: %w", err)
+	}
 	slices.SortFunc(r.report.Conversations, func(a, b ConversationReport) int { return cmp.Compare(a.Conv, b.Conv) })
 	r.report.Omitted, r.report.Changed = tally.Counts()
 	return &r.report, nil

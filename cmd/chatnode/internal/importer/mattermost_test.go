@@ -85,7 +85,6 @@ red-town-square
 1 lines: not valid JSON
 1 lines: of an unknown type, or without their required fields
 1 messages: system notices, such as "joined the channel"
-1 profile pictures: not imported; users can upload them again
 1 saved messages: the messages are imported, but not who saved them
 1 conversations: public only within an invite-only team; imported as private channels
 1 messages: control characters removed

@@ -11,7 +11,7 @@ import (
 // Progress tracks an import for display. The zero value reports that the export is being read. It is safe for concurrent use.
 type Progress struct {
 	mu      sync.Mutex
-	stage   string // shown until started is set
+	stage   string // shown while total is 0
 	started time.Time
 	total   int64
 	done    int64
@@ -21,7 +21,7 @@ type Progress struct {
 func (p *Progress) setStage(stage string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.stage = stage
+	p.stage, p.total = stage, 0
 }
 
 func (p *Progress) start(total int64) {

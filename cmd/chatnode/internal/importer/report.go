@@ -11,6 +11,7 @@ type Report struct {
 	DryRun bool `json:"dry_run"`
 	Counts
 	Emoji         int                  `json:"emoji,omitempty"`
+	Pictures      int                  `json:"profile_pictures,omitempty"`
 	Added         Added                `json:"added"`
 	Omitted       []source.Count       `json:"omitted"`
 	Changed       []source.Count       `json:"changed"`

@@ -135,7 +135,6 @@ vacant
 1 messages: records of edits and deletions
 1 messages: system notices, such as "joined the channel"
 1 pins: their messages are not in the export
-1 profile pictures: not imported; users can upload them again
 1 reactions: their users are not listed in the export
 1 attachments: stored by other services; imported as links
 1 conversations: direct or group conversations without members in the export; their authors became members

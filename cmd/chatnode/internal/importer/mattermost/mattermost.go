@@ -265,9 +265,9 @@ func (x *export) add(l *line, text []byte, t *source.Tally) (known bool, err err
 		c.channel, c.Unlisted = *l.Channel, false
 		x.latest.Add(millis(l.Channel.DeletedAt))
 	case l.User != nil && l.User.Username != "":
-		x.addUser(l.User, t)
+		x.addUser(l.User)
 	case l.Bot != nil && l.Bot.Username != "":
-		x.addUser(l.Bot, t).Bot = true
+		x.addUser(l.Bot).Bot = true
 	case l.DirectChannel != nil:
 		members := l.DirectChannel.Members
 		for _, p := range l.DirectChannel.Participants {

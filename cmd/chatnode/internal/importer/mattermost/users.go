@@ -53,10 +53,7 @@ func (x *export) newUser(key string, u source.User) *source.User {
 	return &u
 }
 
-func (x *export) addUser(in *user, tally *source.Tally) *source.User {
-	if in.Picture != "" {
-		tally.Add(source.ProfilePicture, 1, "")
-	}
+func (x *export) addUser(in *user) *source.User {
 	x.latest.Add(millis(in.DeleteAt))
 	u := x.user(in.Username)
 	if in.Email != "" { // exports have no user IDs, and two servers can have different people with the same username
@@ -67,6 +64,7 @@ func (x *export) addUser(in *user, tally *source.Tally) *source.User {
 	}
 	u.Inactive, u.Admin, u.Member = in.DeleteAt != 0, strings.Contains(in.Roles, "system_admin"), strings.Contains(in.Roles, "system_user")
 	u.Guest = u.Guest && !u.Member || strings.Contains(in.Roles, "system_guest")
+	u.Picture = cmp.Or(x.picture(in.Picture), u.Picture)
 	x.lastPart[u] = x.parts
 	for _, t := range in.Teams {
 		u.Guest = u.Guest || strings.Contains(t.Roles, "team_guest") || slices.ContainsFunc(t.Channels, channelMembership.asGuest)

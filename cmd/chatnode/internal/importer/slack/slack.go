@@ -97,6 +97,7 @@ type export struct {
 	conversations []*conversation
 	byID          map[string]*conversation
 	uploads       map[string]*archive.File // by file ID
+	avatars       map[string]*archive.File // by user ID, a slash and the file's name
 	converter     slackmsg.Converter
 	latest        source.Latest     // of the lists
 	lastDay       map[string]string // see [folders.lastDays]
@@ -105,7 +106,7 @@ type export struct {
 
 // Open validates all files of an export, and finds its users and conversations.
 func Open(ctx context.Context, a *archive.Archive, t *source.Tally) (*source.Export, error) {
-	x := &export{users: newDirectory(), byID: map[string]*conversation{}, uploads: map[string]*archive.File{}}
+	x := &export{users: newDirectory(), byID: map[string]*conversation{}, uploads: map[string]*archive.File{}, avatars: map[string]*archive.File{}}
 	x.converter = slackmsg.Converter{User: x.users.mention, Channel: x.channelName}
 	x.latest, x.readers = source.NewLatest(), make(chan struct{}, min(runtime.GOMAXPROCS(0), readersMax))
 	files := a.Files()
@@ -146,6 +147,8 @@ func (x *export) readLists(exportName string, files []*archive.File, t *source.T
 		switch {
 		case path.Base(path.Dir(dir)) == "__uploads": // added by slackdump and slack-advanced-exporter
 			x.uploads[path.Base(dir)] = f
+		case path.Base(path.Dir(dir)) == "__avatars": // added by slackdump
+			x.avatars[path.Join(path.Base(dir), name)] = f
 		case path.Base(dir) == "attachments" && !dailyFile.MatchString(name): // added by slackdump
 			id, _, _ := strings.Cut(name, "-")
 			x.uploads[id] = f

@@ -19,7 +19,7 @@ type profile struct {
 	DisplayName string `json:"display_name"`
 	Email       string `json:"email"`
 	BotID       string `json:"bot_id"`
-	CustomImage bool   `json:"is_custom_image"`
+	images
 }
 
 // account is an element of users.json.
@@ -64,13 +64,12 @@ func (x *export) readUsers(lists []*archive.File, workspaces int, t *source.Tall
 				t.Add(badListing, 1, f.Name)
 				return
 			}
-			if a.Profile.CustomImage && x.users.byKey[a.ID] == nil {
-				t.Add(source.ProfilePicture, 1, "")
-			}
-			u := x.users.add(a.ID, a.user())
+			listed := a.user()
+			listed.Picture = x.picture(a)
+			u := x.users.add(a.ID, listed)
 			if !grid && a.Updated > updated[u] { // the folder may hold several exports
 				wasGuest := u.Guest
-				*u, updated[u] = a.user(), a.Updated
+				*u, updated[u] = listed, a.Updated
 				u.Guest = u.Guest || wasGuest && !u.Member
 			}
 			x.latest.Add(millis(a.Updated))
@@ -148,7 +147,7 @@ func (d *directory) add(key string, u source.User) *source.User {
 		d.byKey[key], d.all = known, append(d.all, known)
 	}
 	known.Username, known.Name, known.Email = cmp.Or(known.Username, u.Username), cmp.Or(known.Name, u.Name), cmp.Or(known.Email, u.Email)
-	known.Guest = known.Guest || u.Guest
+	known.Guest, known.Picture = known.Guest || u.Guest, cmp.Or(known.Picture, u.Picture)
 	return known
 }
 

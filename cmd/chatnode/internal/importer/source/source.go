@@ -37,6 +37,7 @@ type User struct {
 	Username string
 	Email    string
 	Name     string // the display name
+	Picture  *File  // nil unless the user has uploaded a profile picture
 
 	Admin    bool // administers the workspace
 	Bot      bool
@@ -58,9 +59,6 @@ type User struct {
 
 // DeletedName replaces the name in a mention of a user who is [User.Deleted]. The brackets keep it from matching an account.
 const DeletedName = "(deleted user)"
-
-// ProfilePicture is the summary entry for avatars, which neither the Slack nor the Mattermost reader imports.
-var ProfilePicture = Omitted("profile pictures", "not imported; users can upload them again")
 
 // Disabled reports whether a new account for the user starts out disabled. That includes guests, because every chatnode user can
 // read all public channels.
@@ -134,7 +132,7 @@ type Reaction struct {
 	Name string // a shortcode in Slack's spelling, without its outer colons
 }
 
-// File is an attachment. Its content is in Content or at URL. If it has neither, Missing is the reason.
+// File is an attachment or a profile picture. Its content is in Content or at URL. If it has neither, Missing is the reason.
 type File struct {
 	Name    string
 	Type    string
