@@ -136,7 +136,7 @@ func TestAccountsAndAttachments(t *testing.T) {
 	})
 	t.Run("server-side client", func(t *testing.T) {
 		accounts, err := c.app.ImportAccounts(t.Context(), imports.AccountsRequest{Users: []imports.Account{{User: "eve", Origin: "7"}, {User: "ann", Origin: "8"}}})
-		contains(t, fmt.Sprint(accounts, err), "[{eve imported true ", "{ann taken false <nil> <nil> {  }  false false}] <nil>")
+		contains(t, fmt.Sprint(accounts, err), "[{eve imported true ", "{ann taken false <nil> <nil> {   }  false false}] <nil>")
 		state, err := c.app.Import(t.Context(), "custom", imports.Batch{Source: "irc", Last: true, Entries: []imports.Entry{
 			{Type: imports.Create, TimeMS: 1, Sender: "eve", Kind: "group", Members: []imports.Member{{User: "eve", Role: "owner"}}},
 			{Type: imports.Message, TimeMS: 2, Sender: "eve", Text: "salaries"},

@@ -23,6 +23,11 @@ export interface ImportAccount {
     alias?: boolean;
     /** Lets incoming webhooks mention the user by this ID, unless another user already has it. */
     slack_id?: string;
+    /** The profile picture in base64, with an ID that changes whenever the image does. A dry run may omit the image. Requires feature level 9. */
+    picture?: {
+        id: string;
+        image?: string;
+    };
 }
 /** The outcome for one {@link ImportAccount}. */
 export interface ImportAccountState {
@@ -41,7 +46,7 @@ export interface ImportAccountState {
     /** Whether `email_owner` has verified the address. */
     email_verified?: boolean;
     /** What became of the values that differ from those of the last import. */
-    changes?: Partial<Record<"name" | "email" | "disabled", ImportOutcome>>;
+    changes?: Partial<Record<"name" | "email" | "disabled" | "picture", ImportOutcome>>;
 }
 /** The result for one value of an {@link ImportAccount}. */
 export type ImportOutcome = "updated" | "kept" | "outdated" | "unverified" | "in_use" | "malformed" | "protected" | "unsupported";

@@ -29,7 +29,8 @@ export function groupHints({ text, sent, edit }, audience, answers, nameOf) {
                 hints.push({ kind: "groupRestricted", mention });
             continue;
         }
-        if (text && !edit)
+        const silent = !count && !missed; // no other hint says that nobody is notified, so this one stays after sending
+        if ((text && !edit) || silent)
             hints.push({ kind: "notifiesGroup", mention, count });
         if (!missed)
             continue;

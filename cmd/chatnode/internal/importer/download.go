@@ -101,7 +101,8 @@ func downloadWithin(ctx context.Context, c *http.Client, f *source.File, limits 
 		}
 		busy, _ := errors.AsType[busyError](err)
 		proxy, byProxy := errors.AsType[*safedial.ProxyError](err)
-		if attempt == limits.attempts || byProxy && !temporaryStatus(proxy.Status) || !mono.Sleep(ctx, max(policy.Delay(attempt), busy.retryAfter)) {
+		refusedByProxy := byProxy && !temporaryStatus(proxy.Status)
+		if attempt == limits.attempts || refusedByProxy || !mono.Sleep(ctx, max(policy.Delay(attempt), busy.retryAfter)) {
 			return nil, omitted, fmt.Errorf("cannot download %s (%s): %w", fileName(f.Name), quotation.ReplaceAllString(err.Error(), ""), errDownload)
 		}
 	}
