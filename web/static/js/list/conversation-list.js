@@ -132,7 +132,8 @@ function StatusButton({ model, onClick }) {
   const status = model.people.status(model.me);
   const emoji = status && model.people.profile(model.me)?.status?.emoji;
   return html`<button class=${status ? "tool own-status on" : "tool own-status"} aria-label=${t("settings.availability")} aria-description=${status || null}
-    title=${status || t("settings.availability")} onClick=${onClick}>${emoji ? html`<span class="cut">${emoji}</span>` : html`<${Icon} name="smile" />`}</button>`;
+    title=${status || t("settings.availability")} onClick=${onClick}>
+    ${emoji ? html`<span class="cut">${emoji}</span>` : html`<${Icon} name="smile" />`}</button>`;
 }
 
 function Bar({ model, tell }) {

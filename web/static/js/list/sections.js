@@ -90,7 +90,10 @@ export function liftUnread(model, rooms, open, before) {
   return new Map(lifted.sort(([, a], [, b]) => a - b));
 }
 
-/** When the user collapses this section, it returns all but the most urgent rows to their own. @param {Model} model @param {Room[]} rooms @param {Lifted} lifted */
+/**
+ * When the user collapses this section, it returns all but the most urgent rows to their own.
+ * @param {Model} model @param {Room[]} rooms @param {Lifted} lifted
+ */
 function unreadSection(model, rooms, lifted) {
   const closed = isClosed(model, "unread");
   const listed = new Set(rooms);

@@ -30,8 +30,9 @@ export function Views({ model, current = "", go, tabs }) {
       event.preventDefault();
       go(address);
     };
-    return html`<a key=${view} href=${address} class=${fresh || count ? "fresh" : null} tabindex=${tabs ? null : "-1"} aria-current=${view === current ? "page" : null}
-      onClick=${onClick}><${Icon} name=${icon} s=${!tabs} /><span class="cut">${label}</span>
+    return html`<a key=${view} href=${address} class=${fresh || count ? "fresh" : null} tabindex=${tabs ? null : "-1"}
+      aria-current=${view === current ? "page" : null} onClick=${onClick}>
+      <${Icon} name=${icon} s=${!tabs} flip=${icon !== "at"} /><span class="cut">${label}</span>
       ${count > 0
         ? html`<span class="badge" role="img" aria-label=${t("list.unreadCount", { count })}>${cappedCount(count, countMax)}</span>`
         : fresh && html`<i class="news" role="img" aria-label=${t("list.newMessages")}></i>`}</a>`;

@@ -22,7 +22,10 @@ import { textOf } from "./entries.js";
 const edge = 16; // pixels, which include a scrollbar
 const quickReactions = 3;
 
-/** A workspace with channels replies in threads, and a messenger by quoting. @template T @param {{hasChannels: boolean}} model @param {T} quote @param {T} thread */
+/**
+ * A workspace with channels replies in threads, and a messenger by quoting.
+ * @template T @param {{hasChannels: boolean}} model @param {T} quote @param {T} thread
+ */
 const inReplyOrder = ({ hasChannels }, quote, thread) => (hasChannels ? [thread, quote] : [quote, thread]);
 
 // common is what use-messages.js says that all messages of a conversation have in common.
@@ -106,7 +109,8 @@ export function MessageToolbar({ item, menu, setMenu, react, common }) {
   }, []);
   const opens = (name) => ({ expanded: menu === name, onClick: () => setMenu(menu ? null : name) });
   const quote = html`<${IconButton} icon="reply" label=${t("messages.reply")} hint="R" onClick=${() => common.draft.quote(item)} />`;
-  const thread = common.openThread && html`<${IconButton} icon="thread" label=${t("messages.replyInThread")} hint="T" onClick=${() => common.openThread(item)} />`;
+  const thread = common.openThread &&
+    html`<${IconButton} icon="thread" label=${t("messages.replyInThread")} hint="T" onClick=${() => common.openThread(item)} />`;
   return html`<div class="acts" ref=${bar} role="toolbar" aria-label=${t("messages.numbered", { number: String(item.seq) })}>
     ${react && common.model.hasChannels && html`<${QuickReactions} conv=${common.conv} react=${react} />`}
     ${react && html`<${IconButton} icon="smile" label=${t("messages.react")} hint="+" ...${opens("react")} />`}

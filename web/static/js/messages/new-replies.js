@@ -51,7 +51,8 @@ export function useUnreadReplies({ client }, conv, latest) {
 
 /** @param {{model: Model, replies: UnreadReplies | null}} props */
 export const RepliesBadge = ({ model, replies }) => html`
-  ${replies?.entries.some((reply) => mentionsUser(model.client, reply)) && html`<span class="badge mention" role="img" aria-label=${t("list.mentioned")}>@</span>`}
+  ${replies?.entries.some((reply) => mentionsUser(model.client, reply)) &&
+    html`<span class="badge mention" role="img" aria-label=${t("list.mentioned")}>@</span>`}
   <span class="badge">${replies && !replies.more ? t("conversation.newCount", { count: replies.entries.length }) : t("conversation.newReplies")}</span>`;
 
 /** @param {{model: Model, room: Room, root: number}} props */

@@ -12,7 +12,7 @@ import { here, phone } from "./place.js";
 const storageKey = "last-open";
 
 /** Returns the user's last conversation, or else a default channel, or else one in which nothing waits for them. @param {Model} model @param {unknown} last */
-export function conversationToResume(model, last) {
+function conversationToResume(model, last) {
   // Opening a conversation would remove the user's mark.
   const rooms = model.list().filter(({ row }) => !row.marked_unread && !row.archived);
   // Members are not told which channels are the default ones, but those have the most members.
