@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io/fs"
 	"maps"
 	"os"
 	"path"
@@ -28,13 +27,6 @@ var (
 	sharedImport = regexp.MustCompile(`import(?:\{([^}]*)\}from)?"shared:([^"]+)";`)
 )
 
-// withPackage is the only module that imports an npm package. The web client can be bundled and tested without Node.js, so the
-// committed output of this module is kept if the package is not installed.
-const (
-	withPackage = "js/messages/tokenize.js"
-	packageDir  = "../node_modules/sugar-high"
-)
-
 // build returns the contents of the files for the web/dist directory, keyed by file name.
 func build(source string) (map[string]string, error) {
 	root, err := filepath.Abs(source)
@@ -52,11 +44,6 @@ func build(source string) (map[string]string, error) {
 			return nil, err
 		}
 		files[name] = string(text)
-	}
-	if _, err := os.Stat(filepath.Join(root, packageDir)); errors.Is(err, fs.ErrNotExist) {
-		if text, err := os.ReadFile(filepath.Join(root, "../dist", withPackage)); err == nil { // otherwise esbuild names the missing package
-			files[withPackage] = string(text)
-		}
 	}
 	for _, entry := range entries {
 		p := page{root: root, entry: entry, messages: messages}
@@ -210,9 +197,9 @@ func (p page) compile(name, source string, shared output) (output, error) {
 	return out, err
 }
 
-// load reads a module, and inlines its English messages. The SDK and npm packages have none.
+// load reads a module, and inlines its English messages. The SDK has none.
 func (p page) load(a api.OnLoadArgs) (api.OnLoadResult, error) {
-	if strings.HasPrefix(a.Path, filepath.Join(p.root, "sdk")) || !strings.HasPrefix(a.Path, p.root) {
+	if strings.HasPrefix(a.Path, filepath.Join(p.root, "sdk")) {
 		return api.OnLoadResult{}, nil
 	}
 	source, err := os.ReadFile(a.Path)
