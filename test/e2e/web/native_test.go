@@ -117,6 +117,13 @@ func nativeHistory(t *testing.T, bob *client.Client, kim *person) {
 	call[bool](kim, "contains", "button:has([aria-label^='17'])", "Orders") // the list is hidden behind the conversation
 	kim.shot("native unread")
 
+	inPage[bool](kim, "send", "I take the first one")
+	shows(kim, "I take the first one", "Mark as read")
+	kim.shot("native skipped")
+	call[bool](kim, "press", "button[aria-label$=' new']", "")
+	call[bool](kim, "gone", "button[aria-label='Mark as read']")
+	call[bool](kim, "contains", "button:has([aria-label^='1'])", "Orders")
+
 	tap(kim, "Jump to latest")
 	inPage[bool](kim, "onScreen", "The last order")
 	call[bool](kim, "contains", "button:not(:has([role=img]))", "Orders")

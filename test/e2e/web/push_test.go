@@ -83,7 +83,7 @@ func (s *subscriber) permit(setting browser.PermissionSetting) {
 	s.t.Helper()
 	tab := ask(s.person, target.GetTargetInfo, target.GetTargetInfoParams{})
 	s.must(chromedp.CallBrowser(s.ctx, browser.SetPermission, browser.SetPermissionParams{
-		Permission: &browser.PermissionDescriptor{Name: "notifications"}, Setting: setting, Origin: s.n.URL(),
+		Permission: &browser.PermissionDescriptor{Name: "notifications"}, Setting: setting, Origin: run[string](s.person, "location.origin"),
 		BrowserContextID: tab.TargetInfo.BrowserContextID,
 	}))
 	s.holds(fmt.Sprintf("Notification.permission === %q", setting))

@@ -4,6 +4,7 @@ package web
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/chatnode/chatnode/chat"
@@ -60,6 +61,35 @@ func reactUnread(t *testing.T, s *reactSite, ann *person) {
 	call[bool](ann, "fill", "dialog input", "parcel")
 	call[bool](ann, "press", ".chatnode-hit", "Where is my parcel?")
 	inPage[bool](ann, "inView", mainPane+" [data-highlighted]", "parcel")
+}
+
+// reactSkipped answers the first of many unread messages. The others stay unread, and ann decides whether to go back to them.
+func reactSkipped(t *testing.T, s *reactSite, ann *person) {
+	t.Helper()
+	const skipped, badge = ".chatnode-skipped button", "[aria-current] .chatnode-badge"
+	bob := s.group(t, "backlog", "Backlog")
+	for i := 1; i <= 60; i++ {
+		m := client.Message{Conv: "backlog", Text: fmt.Sprintf("Ticket %d.", i)}
+		if i == 30 {
+			m.Text, m.Mentions = m.Text+strings.Repeat("\nA line of the log", 60)+"\nWhat now, @ann?", []chat.UserID{"ann"}
+		}
+		sendAs(t, bob, m)
+	}
+	s.enter(ann, "/guide", "Backlog")
+	inPage[int](ann, "unreadBelow", 60)
+	inPage[bool](ann, "post", mainPane, "I take the first one")
+	call[string](ann, "says", skipped, "new")
+	inPage[bool](ann, "inView", ".chatnode-row", "I take the first one")
+	call[string](ann, "says", "[aria-current] [aria-label='You were mentioned']", "")
+	call[string](ann, "says", ".chatnode-expand", "Show less") // the mention is not hidden
+	accessible(ann)
+	ann.shot("react skipped")
+
+	call[bool](ann, "press", skipped, "new")
+	call[bool](ann, "gone", skipped)
+	call[bool](ann, "press", ".chatnode-latest", "")
+	call[bool](ann, "press", skipped, "Mark as read") // the end is no way past the mention
+	call[bool](ann, "gone", badge)
 }
 
 // reactConcealed checks that a message stays unread while the application hides the chat.

@@ -40,6 +40,7 @@ func TestReact(t *testing.T) {
 		{"audience", reactAudience},
 		{"scrolling", func(t *testing.T, s *reactSite, ann *person) { t.Helper(); reactScrolling(t, s, ann, 250) }},
 		{"unread", reactUnread},
+		{"skipped", reactSkipped},
 		{"concealed", reactConcealed},
 		{"conversations", reactConversations},
 		{"media", reactMedia},

@@ -48,7 +48,9 @@ const isVote = (emoji, options) => (emoji === "🔟" ? 10 : /^[1-9]\ufe0f?\u20e3
 export const DaySeparator = ({ item, onPick }) =>
   html`<li class="day"><${onPick ? "button" : "span"} onClick=${onPick} title=${onPick && t("search.jumpToDate")}>${dayHeading(item)}<//></li>`;
 
-export const UnreadSeparator = ({ n }) => html`<li class="unread"><span>${t("messages.newCount", { count: n })}</span></li>`;
+/** @param {import("../../sdk/state/read-state.js").UnreadFrom} props */
+export const UnreadSeparator = ({ count: n, more }) =>
+  html`<li class="unread"><span>${more ? t("conversation.newReplies") : t("messages.newCount", { count: n })}</span></li>`;
 
 export const SystemMessage = ({ item, model }) =>
   html`<li class="system" data-key=${keyOf(item)} data-seq=${item.seq}><${SystemText} entry=${item} model=${model} linked /></li>`;
@@ -152,7 +154,8 @@ export function Message({ item, first, last, again, state, room }) {
         ${item.target > 0 && item.target !== room.thread && !again && !erased && html`<${Quote} seq=${item.target} room=${room} />`}
         ${copied && html`<${Origin} item=${item} room=${room} />`}
         ${erased ? html`<p>${t("messages.deleted")}</p>`
-          : html`<${poll ? Controls : Content} part="PollView" Content=${Content} item=${item} room=${room} long=${classes.tall} />`}
+          : html`<${poll ? Controls : Content} part="PollView" Content=${Content} item=${item} room=${room} long=${classes.tall}
+            mentioned=${classes.mentioned} />`}
         ${preview?.url && html`<${LinkCard} item=${item} preview=${preview} room=${room} />`}
         ${!flat && meta}
         ${active && item.seq &&
@@ -193,8 +196,9 @@ function useNear() {
   return { near: !!row, nearEvents };
 }
 
-function Content({ item, room, long }) {
-  const [open, setOpen] = useState(isUnfinished(item)); // a message that grows must not collapse while it is being read
+function Content({ item, room, long, mentioned }) {
+  // A message that grows must not collapse while it is being read, and a mention must not become read while it is hidden.
+  const [open, setOpen] = useState(isUnfinished(item) || mentioned);
   const files = filesOf(item);
   const draw = typeOf(item) === "text/markdown" ? markdown : plain;
   const attached = files.length > 0 && html`<${AttachmentList} item=${item} files=${files} room=${room} />`;

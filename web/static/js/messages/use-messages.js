@@ -65,7 +65,7 @@ export function useMessages({ model, room, log = room.log, draft, jump, openThre
     const dayIsImplied = quoted && !before && day(writtenAt(item)) === day(Date.now()); // an excerpt that begins today needs no heading
     return [
       newDay(before, item) && !dayIsImplied && html`<${DaySeparator} key=${`day ${keyOf(item)}`} item=${item} onPick=${onDay} />`,
-      isFirstNew && html`<${UnreadSeparator} key="new" n=${from.count} />`,
+      isFirstNew && html`<${UnreadSeparator} key="new" count=${from.count} more=${from.more} />`,
       (item.run || item.late) && html`<${Encryption} part="TimelineNotice" key="line ${keyOf(item)}" model=${model} room=${room} item=${item} />`,
       isMessage(item)
         ? html`<${Message} key=${keyOf(item)} item=${item} room=${common} state=${stateOf(item, model, room)}

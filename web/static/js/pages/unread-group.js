@@ -59,7 +59,7 @@ function revealStart(group) {
  */
 async function markShown({ client }, { row, messages, threads }) {
   const shownMentions = messages.filter((message) => message.seq > row.read && mentionsUser(client, message)).length;
-  const hidesMention = messages.length < row.unread && shownMentions < (row.mentions ?? 0);
+  const hidesMention = shownMentions < (row.mentions ?? 0);
   const head = hidesMention ? (messages.at(-1)?.seq ?? row.read) : row.head;
   const marks = threads.map(({ upTo }) => markThread(client, row.conv, upTo, upTo));
   const [{ error }] = await Promise.all([markConversationsRead(client, [{ ...row, head, threads: 0 }]), ...marks]);
