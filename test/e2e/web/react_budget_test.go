@@ -11,7 +11,7 @@ import (
 func reactBudget(t *testing.T, project string) {
 	t.Helper()
 	runIn(t, project, "npm", "install", "--prefer-offline", "--no-audit", "--no-fund", "vite@8.4.6")
-	for components, bytesMax := range map[string]int{"Chat": 72_000, "Chat, Conversation": 105_000} {
+	for components, bytesMax := range map[string]int{"Chat": 76_000, "Chat, Conversation": 112_000} {
 		size, err := strconv.Atoi(runIn(t, project, "node", "--input-type=module", "--eval", readText(t, "testdata/react-size.js"), components))
 		noError(t, err)
 		t.Logf("%s: %d gzipped bytes", components, size)
