@@ -28,6 +28,11 @@ func reactHostPage(t *testing.T, s *reactSite, ann *person) {
 	style(".offer", "padding", "16px")
 	run[bool](ann, `document.documentElement.classList.toggle("dark")`)
 	style(".chatnode-chat", "colorScheme", "dark")
+	// A wrapper that chooses the other theme replaces the defaults, but keeps the application's own color.
+	run[any](ann, `document.documentElement.style.setProperty("--chatnode-text", "rgb(124, 45, 18)"); document.body.dataset.chatnodeTheme = "light"`)
+	style(".chatnode-chat", "backgroundColor", "rgb(255, 255, 255)")
+	style(".chatnode-chat", "color", "rgb(124, 45, 18)")
+	run[any](ann, `document.documentElement.style.removeProperty("--chatnode-text"); delete document.body.dataset.chatnodeTheme`)
 
 	// Each Escape closes only the innermost part.
 	call[bool](ann, "press", ".chatnode-message button", "Reply")
