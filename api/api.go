@@ -68,6 +68,7 @@ type Deps struct {
 	Logger    *slog.Logger
 	Routes    []Route // served beside the API: sockets, health, metrics, control
 
+	GuestWrites  *ratelimit.Rate    // like Writes, and applies to guests in addition
 	EmailNotices bool               // the server is configured to send them
 	Clock        *clustertime.Clock // nil means the system clock
 }

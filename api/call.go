@@ -156,7 +156,7 @@ func (c *call) authorize() (err error) {
 	c.SetRequest(WithIdempotencyKey(c.Request(), c.who.User))
 	c.device, err = deviceOf(c.who, c.Request().Header.Get(headerDevice))
 	levelErr := authz.CheckCaller(deps.Backend.Level(), &c.who)
-	ruleErr := c.rule.Admit(&c.who, deps.Writes) // counts a write against the rate limit even if another check fails
+	ruleErr := c.rule.Admit(&c.who, deps.Writes, deps.GuestWrites) // counts a write against the rate limit even if another check fails
 	return cmp.Or(levelErr, ruleErr, err)
 }
 

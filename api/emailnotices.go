@@ -1,19 +1,12 @@
 package api
 
 import (
-	_ "embed" // for the page
-	"html/template"
+	"cmp"
 	"net/http"
-	"strings"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/web/locales"
 )
-
-//go:embed unsubscribe.html
-var unsubscribeSource string
-
-var unsubscribePage = template.Must(template.New("unsubscribe").Parse(unsubscribeSource))
 
 func (s *Server) emailNotices(c *call) error {
 	enabled, hasAddress, err := s.deps.Accounts.EmailNotices(c.ctx(), c.who.User)
@@ -35,26 +28,25 @@ func (s *Server) setEmailNotices(c *call, body emailNoticesRequest) error {
 // it a fixed content in either form encoding.
 func (s *Server) unsubscribe(c *call) error {
 	m, err := s.deps.Accounts.Unsubscriber(c.ctx(), c.Param("token"))
-	status, step := http.StatusOK, "ask"
+	visitor := m.AsVisitor()
+	page := linkPage{Text: "mail.unsubscribeEffect", Link: "mail.noticeSettings", URL: "/#settings/notifications"}
+	page.P = locales.NewPrinter(cmp.Or(m.Language, visitor.Language))
+	if visitor.Address != "" { // a visitor has no settings
+		page.Text, page.Link, page.URL = "mail.visitorUnsubscribeEffect", "mail.visitorOpen", visitor.Page
+	}
 	switch {
 	case chat.CodeOf(err) == chat.NotFound:
-		status, step = http.StatusNotFound, "invalid"
-		m.Language, _, _ = strings.Cut(c.Request().Header.Get("Accept-Language"), ",")
+		page.P, page.Title, page.Text = locales.NewPrinter(c.browserLanguage()), "mail.unsubscribeInvalid", ""
+		return c.linkPage(http.StatusNotFound, page)
 	case err != nil:
 		return err
 	case c.Request().Method == http.MethodPost:
 		if err := s.deps.Accounts.SetEmailNotices(c.ctx(), m.Account.User, false); err != nil {
 			return err
 		}
-		step = "done"
+		page.Title = "mail.unsubscribeDone"
+	default:
+		page.Title, page.Button = "mail.unsubscribeAsk", "mail.unsubscribe"
 	}
-	var html strings.Builder
-	if err := unsubscribePage.Execute(&html, map[string]any{"P": locales.NewPrinter(m.Language), "Step": step}); err != nil {
-		return chat.E("unsubscribe", chat.Internal, "", err)
-	}
-	h := c.Response().Header()
-	h.Set("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'; form-action 'self'; frame-ancestors 'none'")
-	h.Set("Referrer-Policy", "no-referrer")
-	h.Set("Cache-Control", "no-store")
-	return c.HTML(status, html.String())
+	return c.linkPage(http.StatusOK, page)
 }

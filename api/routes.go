@@ -4,6 +4,7 @@ import (
 	"net/http"
 
 	"github.com/chatnode/chatnode/auth"
+	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/service/account/sso"
 	"github.com/chatnode/chatnode/service/authz"
 	"github.com/chatnode/chatnode/service/push"
@@ -129,6 +130,7 @@ func (s *Server) accountRoutes() {
 	s.route(getHead, "/v1/workspace", authz.Anyone, s.workspace) // the sign-in page shows the name and the logo
 	s.route(getHead, logoPath, authz.Anyone, s.logo, "v")
 	s.custom("GET HEAD POST", push.UnsubscribePath+":token", authz.Anyone, s.steps(s.unsubscribe)) // logs, metrics and traces contain only this pattern
+	s.custom("GET HEAD POST", account.VisitorConfirmPath, authz.Anyone, s.steps(s.confirmVisitorAddress))
 
 	s.route(getHead, "/v1/me", authz.SignedIn(authz.Allowed), s.me)
 	s.route("POST", "/v1/unregister", authz.Account(authz.Allowed), withBody(s.unregister))
@@ -161,6 +163,8 @@ func (s *Server) accountRoutes() {
 	s.route("PUT", "/v1/do-not-disturb", authz.Profile(authz.Allowed), withBody(s.setDoNotDisturb))
 	s.route(getHead, "/v1/email-notices", authz.Read(authz.Allowed), s.emailNotices)
 	s.route("PUT", "/v1/email-notices", authz.Profile(authz.Allowed), withBody(s.setEmailNotices))
+	s.route(getHead, convPath+"/email", authz.Read(authz.Reads).And(auth.Email), s.visitorAddress)
+	s.route("POST", convPath+"/email", authz.Read(authz.Reads).And(auth.Email), withBody(s.requestVisitorAddress))
 	s.route(getHead, EmojiPath, authz.Read(authz.Allowed), s.emoji, "names", "page")
 	s.custom(getHead, EmojiPath+"/:emoji", authz.Read(authz.Allowed), s.withCookie(s.emojiImage, "v"))
 	s.route(getHead, "/v1/settings", authz.Read(authz.Allowed), withSecret(s.settings)) // settings may contain secrets

@@ -18,10 +18,11 @@ const (
 	Direct                     // may start a direct conversation
 	Profile                    // may change the user's own profile, settings, contacts and webhooks; includes Push
 	Push                       // may register and delete push subscriptions
+	Email                      // may have a conversation's messages emailed to an address; only a confined token can use it
 )
 
 var (
-	permissionNames = []string{"read", "send", "manage", "direct", "profile", "push"}
+	permissionNames = []string{"read", "send", "manage", "direct", "profile", "push", "email"}
 	keyScopeNames   = permissionNames[:3]
 )
 
@@ -59,7 +60,7 @@ func ParseScopes(names []string) (s Scopes, err error) {
 	return parseScopes("scope", keyScopeNames, names)
 }
 
-// ParsePermissions parses the permissions of a restricted token: "read", "send", "manage", "direct", "profile" and "push".
+// ParsePermissions parses the permissions of a restricted token: "read", "send", "manage", "direct", "profile", "push" and "email".
 func ParsePermissions(names []string) (Scopes, error) {
 	return parseScopes("permission", permissionNames, names)
 }

@@ -65,6 +65,7 @@ func (c *cluster) plant() {
 		user.SaveScheduled{User: lee, ID: reminder, Content: remind}, user.CancelScheduled{User: lee, ID: reminder},
 		user.SaveScheduled{User: lee, ID: c.id(), Content: remind},
 		user.SetIdentity{User: lee, Identity: user.Identity{Known: true, Name: "mineIdentity", Address: "lee@example.org"}},
+		user.SetVisitorAddress{User: lee, To: user.VisitorAddress{Address: "mineVisitor@example.org", Conv: "tea", Page: "https://shop.example/minePage"}},
 		user.NewEmailDue([]user.News{{User: lee, Conv: "hiddenNotice", No: 1}}, false), user.SetEmailNotices{User: lee, Off: true},
 		user.QueueEmail{User: lee, Email: user.QueuedEmail{ID: 1, Data: []byte("hiddenEmail")}},
 		user.SetProfileData{User: lee, Data: `{"a":"mineData"}`},

@@ -231,7 +231,13 @@ func (c *Cluster) emailNotices(ctx context.Context, u chat.UserID, to *userData)
 	if reason, _ := chat.ReasonOf(err); reason == chat.ReasonUpgradeRequired {
 		return nil
 	}
-	if err == nil && !enabled {
+	if err != nil {
+		return err
+	}
+	visitor, err := c.Accounts.Visitor(ctx, u)
+	if visitor.Address != "" {
+		to.add("email_notices", object{"enabled": enabled, "address": visitor.Address, "conv": visitor.Conv, "page": visitor.Page, "language": visitor.Language})
+	} else if !enabled {
 		to.add("email_notices", object{"enabled": false})
 	}
 	return err

@@ -59,6 +59,7 @@ var (
 		{0x45, Level6, UserInPlace, bookkeeping, deleted("scheduled"), reverts},                         // the same, once sent or canceled
 		{0x46, Level7, UserInPlace, exported("account"), WithAccount, repeated("accounts")},             // second factors
 		{0x52, Level8, UserInPlace, exported("sign-ins"), deleted("sign-ins"), reverts},                 // sign-in history
+		{0x58, Level9, UserInPlace, exported("email notices"), WithAccount, reverts},                    // a visitor's address for email notices
 	})
 
 	// The owners of email addresses and other handles: place

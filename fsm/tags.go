@@ -29,6 +29,7 @@ var (
 	TagCreatePrivate         = declare(31, Level3, keyed, adds)
 	TagMarkThread            = declare(40, Level3, keyed, advances)
 	TagSetNotify             = declare(41, Level3, keyed, overwritesSubjects(ByKey))
+	TagEmailAll              = declare(760, Level9, keyed, final)
 	TagVacate                = declare(42, Level3, keyed, versioned)
 	TagAlterWithPermissions  = declare(43, Level4, keyed, overwrites(ByCommand, "settings")).also(86, Level5).also(96, Level6)
 	TagCreateWithPermissions = declare(44, Level4, keyed, adds).also(87, Level5).also(97, Level6)
@@ -139,6 +140,8 @@ var (
 	TagChangeFactors    = declare(523, Level7, keyed, overwrites(ByRouter, "factors"))
 	TagReplaceFactors   = declare(524, Level7, keyed, overwrites(ByKey, "factors"))
 	TagSetFactorPolicy  = declare(525, Level7, keyed, overwrites(ByKey, "factor policy"))
+
+	TagSetVisitorAddress = declare(761, Level9, keyed, overwrites(ByRouter, "email notices"))
 )
 
 // User groups; see fsm/user.

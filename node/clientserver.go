@@ -88,8 +88,8 @@ func (n *base) startClientServer(ctx context.Context, client net.Listener, feeds
 	})
 	sessions := session.DefaultConfig()
 	deps := &session.Deps{
-		Clock:   n.clock,
-		Email:   n.mailer != nil,
+		Clock: n.clock,
+		Email: n.mailer != nil, EmailNotices: n.sendsEmailNotices(), GuestWrites: limits.guestWrites,
 		Backend: b, Marks: marks, Follow: n.follows.OpenList, Presence: n.present, Typing: n.typing, Verify: n.verifySocket,
 		Registry: n.sessions, Writes: limits.writes, Accesses: accesses, Sharing: sharing, Node: string(n.self), Logger: n.log,
 		Sender: sender, Meter: n.metrics.Requests("ws"), Tracer: n.tracer, CPU: n.cpu, Shedder: queries.NewShedder(n.cpu, b),
@@ -217,8 +217,8 @@ func (n *base) handler(
 		Sender: deps.Sender, Typing: deps.Typing, Incoming: n.incomingWebhooks(deps), Tracer: n.tracer, Changes: n.changes.stream,
 		Verifier: n.verifier, Accounts: n.accounts, Origins: pages, Now: time.Now, Logger: n.log, Routes: routes,
 		PushKey: n.pushKey, Admit: port.Admit, Places: port.Stats().Max, Writes: deps.Writes, BadTokens: limits.badTokens,
-		EmailNotices: n.sendsEmailNotices(),
-		Files:        n.filesAPI(), Meter: n.metrics.Requests("http"), SSO: n.sso, CutOff: func() bool { return n.health.Own().CutOff },
+		EmailNotices: n.sendsEmailNotices(), GuestWrites: deps.GuestWrites,
+		Files: n.filesAPI(), Meter: n.metrics.Requests("http"), SSO: n.sso, CutOff: func() bool { return n.health.Own().CutOff },
 		Tails: func(id chat.ConvID, moved func()) api.Tail { return deps.Tails(id, false, moved) },
 		Listen: func(ctx context.Context, wake func(), who auth.Principal, subscribe *wire.SubscribeRequest) api.Subscription {
 			return listener.Listen(ctx, wake, who, subscribe)

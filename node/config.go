@@ -153,9 +153,10 @@ type Memory struct {
 
 // Limits bounds what clients may do.
 type Limits struct {
-	Upgrades  int `json:"upgrades" help:"rate limit for new WebSocket connections, per second for each IP address (0 = unlimited)"`
-	Writes    int `json:"writes" help:"rate limit for messages and other writes, per second for each user (0 = unlimited)"`
-	BadTokens int `json:"bad_tokens" help:"rate limit for invalid tokens, per minute for each IP address (0 = unlimited)"`
+	Upgrades    int `json:"upgrades" help:"rate limit for new WebSocket connections, per second for each IP address (0 = unlimited)"`
+	Writes      int `json:"writes" help:"rate limit for messages and other writes, per second for each user (0 = unlimited)"`
+	GuestWrites int `json:"guest_writes" help:"like limits.writes, but only for guests and confined tokens, such as those of visitors (0 = unlimited)"`
+	BadTokens   int `json:"bad_tokens" help:"rate limit for invalid tokens, per minute for each IP address (0 = unlimited)"`
 
 	Connections int `json:"connections" help:"maximum number of WebSocket connections to this server (0 = one per 48 KiB of memory)"`
 }
@@ -330,6 +331,7 @@ func (c Config) ValidateFrontend() error {
 	errs.within("limits.upgrades", c.Limits.Upgrades, 0, 1e6)
 	errs.within("limits.connections", c.Limits.Connections, 0, 1e8)
 	errs.within("limits.writes", c.Limits.Writes, 0, 1e6)
+	errs.within("limits.guest_writes", c.Limits.GuestWrites, 0, 1e6)
 	errs.within("limits.bad_tokens", c.Limits.BadTokens, 0, 1e6)
 	errs.atLeast("drain.per_second", int64(c.Drain.PerSecond), 1)
 	if c.StopAfter <= 0 {

@@ -11,8 +11,8 @@ import (
 
 // rates holds the process's rate limiters for users and IP addresses.
 type rates struct {
-	upgrades, writes, badTokens *ratelimit.Rate
-	proxies                     ratelimit.Proxies
+	upgrades, writes, guestWrites, badTokens *ratelimit.Rate
+	proxies                                  ratelimit.Proxies
 }
 
 func (c Config) rates() (r rates, err error) {
@@ -22,6 +22,7 @@ func (c Config) rates() (r rates, err error) {
 	l := &c.Limits
 	r.upgrades = ratelimit.New(l.Upgrades, time.Second, upgradesBurst*l.Upgrades)
 	r.writes = ratelimit.New(l.Writes, time.Second, writesBurst*l.Writes)
+	r.guestWrites = ratelimit.New(l.GuestWrites, time.Second, writesBurst*l.GuestWrites)
 	r.badTokens = ratelimit.New(l.BadTokens, time.Minute, l.BadTokens)
 	return r, nil
 }

@@ -185,6 +185,10 @@ func (v *SendRequest) appendFields(dst []byte) []byte {
 		dst = append(dst, `,"click":`...)
 		dst = AppendString(dst, string(v.Click))
 	}
+	if v.Inline {
+		dst = append(dst, `,"inline":`...)
+		dst = strconv.AppendBool(dst, v.Inline)
+	}
 	if v.Poll != nil {
 		dst = append(dst, `,"poll":`...)
 		dst = braces(appendNewPoll(dst, &*v.Poll), len(dst))

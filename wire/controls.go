@@ -34,6 +34,13 @@ func (v *SendRequest) CheckControls() error {
 	return checkButtons(v.Buttons)
 }
 
+// noteAnonymous records an unknown field that asks for secret votes, in a poll or next to it. Ignoring it would publish them.
+func (d *Decoder) noteAnonymous(key string) {
+	if (key == "anonymous" || key == "is_anonymous") && d.p.peek() == 't' {
+		d.anonymous = true
+	}
+}
+
 func checkButtons(buttons []chat.Button) error { return faultUnlessOK(chat.CheckButtons(buttons)) }
 
 func faultUnlessOK(code chat.Code, msg string) error {

@@ -29,6 +29,7 @@ type Decoder struct {
 
 	reading   Type     // the type of request as which the object is decoded
 	resembled fieldSet // see [Decoder.noteUnknown]
+	anonymous bool     // see [Decoder.noteAnonymous]
 }
 
 type place uint8

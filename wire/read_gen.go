@@ -141,6 +141,7 @@ func (d *Decoder) readNewPoll(name string, v *chat.NewPoll) {
 				v.Multiple = d.bool(key)
 			}
 		default:
+			d.noteAnonymous(key)
 			d.p.skip()
 		}
 	}
@@ -1971,6 +1972,11 @@ func (d *Decoder) readRequest(o *members, req Request) {
 					v.Click = string(d.string(key))
 				}
 				continue
+			case "inline":
+				if o.given(d, fInline) {
+					v.Inline = d.bool(key)
+				}
+				continue
 			case "poll":
 				if o.given(d, fPoll) {
 					v.Poll = new(chat.NewPoll)
@@ -3094,6 +3100,15 @@ func (d *Decoder) readStray(o *members, h *Header) {
 			*v = d.bool(key)
 			if v != nil {
 				h.stray.add(fHidden)
+			}
+		}
+		return
+	case "inline":
+		if o.given(d, fInline) {
+			var v bool
+			v = d.bool(key)
+			if v {
+				h.stray.add(fInline)
 			}
 		}
 		return

@@ -83,7 +83,7 @@ func (d *Decoder) request(t Type, send *SendRequest) (req Request, err error) {
 	if t = cmp.Or(t, d.typ); !t.IsRequest() {
 		t = Send
 	}
-	d.copies, d.reading, d.resembled = t != Send, t, fieldSet{}
+	d.copies, d.reading, d.resembled, d.anonymous = t != Send, t, fieldSet{}, false
 	if t == Send {
 		*send, req = SendRequest{}, send
 	} else {
@@ -92,6 +92,9 @@ func (d *Decoder) request(t Type, send *SendRequest) (req Request, err error) {
 	d.readRequest(&o, req)
 	if d.resembled != (fieldSet{}) {
 		d.refuseMisspelled(&o.seen)
+	}
+	if d.anonymous && t == Send && send.Poll != nil {
+		d.refuse("a poll", "cannot be anonymous, because everyone who can read it can list its voters; remove that field")
 	}
 	req.Head().given = o.seen
 	return req, d.result()
@@ -118,6 +121,7 @@ func (d *Decoder) requestHeader(o *members, h *Header) {
 		}
 	default:
 		d.noteUnknown(o.key)
+		d.noteAnonymous(o.key)
 		d.readStray(o, h)
 	}
 }

@@ -442,6 +442,7 @@ type SendRequest struct {
 	More        bool          // Set to true to stream the message. An edit without more finishes it. Requires the feature streaming.
 	Buttons     []chat.Button // The choices that the message offers. Requires the feature buttons.
 	Click       string        // The value of a button of the message target. The text must be its label. Requires the feature buttons.
+	Inline      bool          // Set to true to show a click in the conversation too, as an ordinary reply. Requires the feature inline_clicks.
 	Poll        *chat.NewPoll // Makes the message a poll. Requires the feature polls.
 	KeepUnread  bool          // Set to true to leave the sender's unread messages and replies unread. Requires the feature keep_unread.
 }
@@ -1125,6 +1126,7 @@ const (
 	fHistoryFrom
 	fHits
 	fID
+	fInline
 	fInvite
 	fKeepUnread
 	fKind

@@ -128,7 +128,7 @@ func (r *reacting) vote(text, replaced string) (string, fsm.Result, error) {
 	return replaced, fsm.Result{}, err
 }
 
-// ClosePoll ends the voting in one of the sender's polls, for good.
+// ClosePoll ends the voting in a poll, for good. Below feature level 9, only its author can do that, and from then on whoever may delete it.
 type ClosePoll struct {
 	Conv     chat.ConvID
 	Sender   chat.UserID
@@ -174,8 +174,10 @@ func (m *Machine) closePoll(c *ClosePoll) (fsm.Result, error) {
 		return a.keep(fsm.Refuse(chat.Invalid, "this message has been deleted").WithReason(chat.ReasonMessageDeleted))
 	case msg.poll == nil:
 		return a.refuse(chat.Invalid, fmt.Sprintf("message %d is not a poll", c.Target))
-	case !a.mayOn(msg.sender, rows.ChangeContent):
+	case m.tx.Level < fsm.Level9 && !a.mayOn(msg.sender, rows.ChangeContent):
 		return a.refuse(chat.Forbidden, "only the author of a poll can close it")
+	case !a.mayOn(msg.sender, rows.DeleteMessage):
+		return a.refuse(chat.Forbidden, "only the author of a poll or an admin can close it")
 	}
 	now, err := m.versionOf(a.h, msg)
 	if err != nil {

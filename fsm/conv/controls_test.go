@@ -100,6 +100,22 @@ func TestLateCopyOfARepeatedVote(t *testing.T) {
 	s.equal("the votes", s.votes(poll), "[0 1 0]")
 }
 
+// The author has left, so without an admin the poll would stay open forever.
+func TestAnAdminClosesAPollFromLevel9(t *testing.T) {
+	for level, want := range map[fsm.Level]chat.Code{fsm.Level8: chat.Forbidden, fsm.Level9: chat.OK} {
+		t.Run(fmt.Sprint(level), func(t *testing.T) {
+			s := newScene(t, level)
+			c := fsmtest.Send(s.in, "bob", s.id(), (&chat.NewPoll{Options: []string{"a", "b"}}).Text("Which?"))
+			c.Controls.Poll = chat.PollRules{Count: 2}
+			poll := s.ok(c)
+			s.want(chat.Forbidden, s.closePoll("bob", s.poll(false)))
+			s.ok(conv.ChangeMembers{Conv: s.in, Actor: "bob", Device: "phone", ClientID: s.id(), Changes: []chat.Change{{User: "bob", Role: chat.NoRole}}})
+			s.want(want, s.closePoll("abe", poll))
+			s.equal("whether it is closed", s.note(poll).PollClosed, want == chat.OK)
+		})
+	}
+}
+
 func TestClosingAPollIsFinal(t *testing.T) {
 	s := newScene(t, fsm.Level8)
 	poll := s.poll(false)

@@ -101,6 +101,7 @@ var rules = fsm.MustRules(
 	fsm.RuleOfPointer((*Machine).readMarks),
 	fsm.RuleOfPointer((*Machine).changeMark),
 	fsm.RuleOfPointer((*Machine).setNotify),
+	fsm.RuleOfPointer((*Machine).emailAll),
 	fsm.RuleOfPointer((*Machine).follow),
 	fsm.RuleOfPointer((*Machine).markThread),
 	fsm.RuleOfPointer((*Machine).act),

@@ -19,6 +19,10 @@ func TestGoldenEmailNotices(t *testing.T) {
 		"8a19140a03616e6e120d0a03616e6e120374656118ac02":     user.Emailed{User: "ann", News: news},
 		"9219020807":           user.EmailCursor{Index: 7},
 		"9a19070a03616e6e1001": user.SetEmailNotices{User: "ann", Off: true},
+
+		"ca2f140a03616e6e120b0a01611201631a017028071802": user.SetVisitorAddress{
+			User: "ann", To: user.VisitorAddress{Address: "a", Conv: "c", Page: "p", SinceMS: 7}, Revocations: 2,
+		},
 	} {
 		if got := hex.EncodeToString(fsm.Encode(nil, c)); got != want {
 			t.Errorf("%T = %s, want %s", c, got, want)

@@ -75,7 +75,7 @@ func subscribedMailbox(r fsm.Reader, group uint32, u chat.UserID) (Mailbox, erro
 
 func wantsEmail(r fsm.Reader, group uint32, u chat.UserID) (bool, error) {
 	m, err := subscribedMailbox(r, group, u)
-	return m.To() != "", err
+	return m.NoticesTo() != "", err
 }
 
 // EmailNoticesQuery asks whether a user has email notices turned on.

@@ -1,6 +1,7 @@
 package user
 
 import (
+	"cmp"
 	"encoding/json"
 
 	"github.com/chatnode/chatnode/chat"
@@ -20,6 +21,8 @@ type Mailbox struct {
 	Addresses []Address
 	Language  string // not validated; "" if unknown
 	Unclaimed bool   // the account is imported and [Mailbox.Unused]
+
+	Visitor []VisitorAddress // at most one; older nodes can decode the mailbox as long as it is empty
 }
 
 // Walk implements [fsm.Walker].
@@ -29,6 +32,7 @@ func (m *Mailbox) Walk(f *fsm.Codec) {
 	fsm.List(f, 3, &m.Addresses, HandlesMax, (*Address).Walk)
 	fsm.Text(f, 4, &m.Language)
 	fsm.Bool(f, 5, &m.Unclaimed)
+	fsm.List(f, 6, &m.Visitor, 1, (*VisitorAddress).Walk)
 }
 
 // Unused reports whether the account has never had a password, a session or an identity provider.
@@ -53,6 +57,17 @@ func (m *Mailbox) To() string {
 	}
 	return last.Address
 }
+
+// AsVisitor returns the user's [VisitorAddress]. It returns the zero value if the user is disabled, or has an address of their own.
+func (m *Mailbox) AsVisitor() VisitorAddress {
+	if len(m.Visitor) == 0 || m.To() != "" || m.Account.Flags&(Disabled|Deleted|Bot) != 0 {
+		return VisitorAddress{}
+	}
+	return m.Visitor[0]
+}
+
+// NoticesTo returns the address to which email notices go, or "".
+func (m *Mailbox) NoticesTo() string { return cmp.Or(m.To(), m.AsVisitor().Address) }
 
 // Find returns the row of an address, or the zero value if its verification has not begun.
 func (m *Mailbox) Find(address string) Address {
@@ -89,6 +104,12 @@ func ReadMailbox(r fsm.Reader, group uint32, user chat.UserID) (m Mailbox, err e
 	}
 	if m.Addresses, err = readAll(r, group, user, kindAddress, readAddress); err != nil {
 		return m, err
+	}
+	visitor, found, err := find[VisitorAddress](r, userKey(group, user, kindVisitorAddress, ""))
+	if err != nil {
+		return m, err
+	} else if found {
+		m.Visitor = []VisitorAddress{visitor}
 	}
 	if m.Unused() {
 		if _, m.Unclaimed, err = get(r, userKey(group, user, kindOrigin, "")); err != nil {

@@ -60,6 +60,7 @@ var rules = fsm.MustRules(
 	fsm.RuleOf(emailed),
 	fsm.RuleOf(emailCursor),
 	ofUser((*change).emailNotices),
+	ofUser((*change).setVisitorAddress),
 	ofUser((*change).queueEmail),
 	fsm.RuleOf(dequeueEmail),
 	fsm.RuleOf(saveEmailUsage),

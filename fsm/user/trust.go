@@ -109,6 +109,9 @@ func (in *change) endTrust(e event, named string) error {
 	if effect.addresses != 0 {
 		err = errors.Join(err, in.unverify(effect.addresses, s.Epoch, named))
 	}
+	if in.Level >= fsm.Level9 && (effect.addresses > thatOne || e == accountDisabled) { // no session has added a visitor's address
+		err = errors.Join(err, in.deleteAll(kindVisitorAddress, ""))
+	}
 	if effect.scheduled != 0 {
 		err = errors.Join(err, in.stopScheduled(effect.scheduled, s.Epoch))
 	}

@@ -190,6 +190,9 @@ func goReaders() ([]byte, error) {
 
 // unknownField returns the statement that handles an unknown field of a nested object.
 func unknownField(o *object) string {
+	if o.unknown != "" {
+		return "d." + o.unknown + "(key)\nd.p.skip()"
+	}
 	if !o.strict {
 		return "d.p.skip()"
 	}

@@ -112,7 +112,7 @@ var buttons = list(nested(button), chat.ButtonsMax)
 var newPoll = existing("chat.NewPoll", "describes a poll to send. The message's text is the question.",
 	always("options", list(text, chat.PollOptionsMax), "Two to ten different answers."),
 	optional("multiple", boolean, "True if a user can vote for several options."),
-)
+).noteUnknown("noteAnonymous")
 
 var note = existing("chat.Note", "summarizes the edits, replies and reactions of a message.",
 	always("seq", seqOf),

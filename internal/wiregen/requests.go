@@ -70,6 +70,7 @@ var requests = []*object{
 		optional("more", boolean, "Set to true to stream the message. An edit without more finishes it. Requires the feature streaming."),
 		optional("buttons", buttons, "The choices that the message offers. Requires the feature buttons."),
 		optional("click", text, "The value of a button of the message target. The text must be its label. Requires the feature buttons."),
+		optional("inline", boolean, "Set to true to show a click in the conversation too, as an ordinary reply. Requires the feature inline_clicks."),
 		optional("poll", pointer(nested(newPoll)), "Makes the message a poll. Requires the feature polls."),
 		optional("keep_unread", boolean, "Set to true to leave the sender's unread messages and replies unread. Requires the feature keep_unread."),
 	),

@@ -67,6 +67,7 @@ type object struct {
 	extra    string // Go fields of that struct that no row declares
 	lastWins bool   // a field may be repeated, which released nodes accept here
 	strict   bool   // an unknown field is an error
+	unknown  string // the method of the decoder that looks at an unknown field before it is skipped
 	finish   string // Go that runs once the object is read
 }
 
@@ -80,10 +81,11 @@ func existing(goType, doc string, rows ...row) *object {
 	return &object{name: strings.TrimPrefix(goType, "chat."), goType: goType, doc: doc, rows: rows}
 }
 
-func (o *object) withFields(extra string) *object { o.extra = extra; return o }
-func (o *object) allowRepeats() *object           { o.lastWins = true; return o }
-func (o *object) refuseUnknown() *object          { o.strict = true; return o }
-func (o *object) then(finish string) *object      { o.finish = finish; return o }
+func (o *object) withFields(extra string) *object   { o.extra = extra; return o }
+func (o *object) allowRepeats() *object             { o.lastWins = true; return o }
+func (o *object) noteUnknown(method string) *object { o.unknown = method; return o }
+func (o *object) refuseUnknown() *object            { o.strict = true; return o }
+func (o *object) then(finish string) *object        { o.finish = finish; return o }
 
 // fields returns the rows with inlined objects expanded.
 func (o *object) fields() (all []row) {

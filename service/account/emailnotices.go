@@ -25,7 +25,16 @@ func (s *Directory) EmailNotices(ctx context.Context, u chat.UserID) (enabled, h
 		return false, false, err
 	}
 	enabled, err = ask(ctx, s.backend, user.EmailNoticesQuery{User: u})
-	return enabled, m.To() != "", err
+	return enabled, m.NoticesTo() != "", err
+}
+
+// Visitor returns the address that a user has confirmed as a visitor, even if it is not in use.
+func (s *Directory) Visitor(ctx context.Context, u chat.UserID) (a user.VisitorAddress, err error) {
+	m, err := s.mailbox(ctx, u)
+	if len(m.Visitor) > 0 {
+		a = m.Visitor[0]
+	}
+	return a, err
 }
 
 // SetEmailNotices turns a user's email notices on or off.
@@ -41,7 +50,7 @@ func (s *Directory) SetEmailNotices(ctx context.Context, u chat.UserID, enabled 
 // if its address is no longer the user's.
 func (s *Directory) Unsubscriber(ctx context.Context, token string) (user.Mailbox, error) {
 	if link, ok := push.ParseUnsubscription(s.deps.Secret(), token); ok {
-		if m, err := ask(ctx, s.backend, user.MailboxQuery{User: link.User}); err != nil || m.Verified(link.Address) {
+		if m, err := ask(ctx, s.backend, user.MailboxQuery{User: link.User}); err != nil || m.Verified(link.Address) || m.AsVisitor().Address == link.Address {
 			return m, err
 		}
 	}

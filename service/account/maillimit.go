@@ -21,6 +21,9 @@ const (
 	mailsPerSender
 	mailsPerPair // of a sender and an address
 	mailsPerAddress
+	visitorMailsPerClient // these count the emails that confirm a visitor's address, from feature level 9
+	visitorMailsPerSender
+	visitorMailsPerAddress
 )
 
 // mailLimits defines each limit. The limit of a pair is below that of an address, so that one user cannot use up the latter.
@@ -35,6 +38,10 @@ var mailLimits = [...]struct {
 	mailsPerSender:   {50, 24 * time.Hour, "50 per day from one user"},
 	mailsPerPair:     {3, time.Hour, "3 per hour from one user to one address"},
 	mailsPerAddress:  {10, time.Hour, "10 per hour to one address"},
+
+	visitorMailsPerClient:  {20, 24 * time.Hour, "20 per day from one IP address"},
+	visitorMailsPerSender:  {5, 24 * time.Hour, "5 per day from one visitor"},
+	visitorMailsPerAddress: {3, 24 * time.Hour, "3 per day to one address"},
 }
 
 // mailCount is a request that counts one email. The response is how long the sender must wait.

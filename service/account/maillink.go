@@ -16,6 +16,8 @@ const (
 	kindVerify = "cnv_" // verifies an address of an account
 	kindReset  = "cnp_" // sets a password
 	kindProof  = "cne_" // verifies the address of an invitation when its recipient registers
+
+	kindVisitor = "cnw_" // confirms a visitor's address
 )
 
 // The lifetimes of emailed links. The texts of the emails state them.

@@ -79,14 +79,23 @@ func (r Rule) Check(who *auth.Principal) error {
 	return require(who, r.also)
 }
 
-// Admit is like [Rule.Check], and also counts a write against the user's rate limit. The application writes on behalf of all its users, so
-// that limit does not apply to it.
-func (r Rule) Admit(who *auth.Principal, writes *ratelimit.Rate) error {
+// Admit is like [Rule.Check], and also counts a write against the user's rate limits. The application writes on behalf of all its users, so
+// they do not apply to it.
+func (r Rule) Admit(who *auth.Principal, writes, guestWrites *ratelimit.Rate) error {
 	if err := r.Check(who); err != nil || r.needs&^auth.Read == 0 || who.IsApp() {
 		return err
 	}
-	if wait := writes.Take(string(who.User)); wait > 0 {
-		return &chat.Error{Code: chat.RateLimited, Msg: "too many writes by this user; the rate limit (limits.writes) is " + writes.String(), RetryAfter: wait}
+	if who.Guest && !who.Provisional {
+		if err := takeWrite(who.User, guestWrites, "limits.guest_writes"); err != nil {
+			return err
+		}
+	}
+	return takeWrite(who.User, writes, "limits.writes")
+}
+
+func takeWrite(u chat.UserID, limit *ratelimit.Rate, setting string) error {
+	if wait := limit.Take(string(u)); wait > 0 {
+		return &chat.Error{Code: chat.RateLimited, Msg: "too many writes by this user; the rate limit (" + setting + ") is " + limit.String(), RetryAfter: wait}
 	}
 	return nil
 }

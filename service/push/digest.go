@@ -21,7 +21,8 @@ import (
 // An email notice quotes this much, and counts the rest.
 const (
 	quotedConvsMax = 10
-	quotesMax      = 3 // per conversation
+	quotesMax      = 3    // per conversation
+	answerRunes    = 4000 // of a message to a visitor
 )
 
 var errPartialFeed = errors.New("a Raft group did not return its part of the conversation list")
@@ -62,7 +63,7 @@ func (d *digest) includes(earlier *digest) bool {
 // collect finds what is still unread of a user's pending records. After an error, the digest has the conversations that could be read.
 func (e emailer) collect(ctx context.Context, u chat.UserID, s *emailState) (d digest, failure error) {
 	var all feed // without an address it stays empty, which settles every record
-	if s.mailbox.To() != "" {
+	if s.mailbox.NoticesTo() != "" {
 		if all, failure = e.feedOf(ctx, s.summaryOf(u)); failure != nil {
 			return d, failure
 		}
@@ -136,9 +137,9 @@ func (m *missed) quoted() (list []reads.MissedMessage) {
 // compose reads the current content of the messages and writes the email. The email has no items if no message is left.
 func (e emailer) compose(ctx context.Context, to *user.Mailbox, d *digest) (email.Message, error) {
 	p, site := locales.NewPrinter(to.Language), e.Mailer.Site()
-	unsubscribe := e.Mailer.Link(UnsubscribePath + Unsubscription{to.Account.User, to.To()}.Token(e.Secret()))
+	unsubscribe := e.Mailer.Link(UnsubscribePath + Unsubscription{to.Account.User, to.NoticesTo()}.Token(e.Secret()))
 	msg := email.Message{
-		To: to.To(), Locale: to.Language, Unsubscribe: unsubscribe,
+		To: to.NoticesTo(), Locale: to.Language, Unsubscribe: unsubscribe,
 		Button: email.Link{Label: p.Text("mail.noticeOpen", locales.Values{"site": site}), URL: e.Mailer.Link("/")},
 		Footer: []string{p.Text("mail.noticeReason", nil)},
 		FooterLinks: []email.Link{
@@ -178,7 +179,23 @@ func (e emailer) compose(ctx context.Context, to *user.Mailbox, d *digest) (emai
 	if len(convs) == 0 && len(d.scheduled) > 0 {
 		msg.Subject, msg.Footer = p.Text("push.withSender", locales.Values{"name": site, "text": msg.Items[0].Title}), nil
 	}
+	if visitor := to.AsVisitor(); visitor.Address != "" {
+		forVisitor(&msg, visitor.Page)
+	}
 	return msg, nil
+}
+
+// forVisitor makes a notice lead to the page with the visitor's chat, because a visitor cannot sign in to the web client.
+func forVisitor(msg *email.Message, page string) {
+	p := locales.NewPrinter(msg.Locale)
+	msg.Button = email.Link{Label: p.Text("mail.visitorOpen", nil), URL: page}
+	msg.Footer = []string{p.Text("mail.visitorReason", nil)}
+	msg.FooterLinks = []email.Link{{Label: p.Text("mail.unsubscribe", nil), URL: msg.Unsubscribe}}
+	for i := range msg.Items {
+		if msg.Items[i].URL != "" {
+			msg.Items[i].URL = page
+		}
+	}
 }
 
 func (e emailer) linkTo(n *Notice) string {
@@ -199,6 +216,12 @@ func (e emailer) quote(ctx context.Context, to *user.Mailbox, m *missed) (items 
 		}
 		content := e.newMessage(ctx, u, &m.row, entry)
 		n := content.localized(to.Language)
+		if to.AsVisitor().Address != "" { // a visitor may never return to read the rest, and the ticket's title is meant for agents
+			n.Title, n.From = cmp.Or(n.From, n.Title), ""
+			if n.Text != "" {
+				n.Text = cutAt(plainText(entry), answerRunes)
+			}
+		}
 		if len(items) == 0 || !rows.IsDirect(n.Conv) || n.Thread != thread {
 			items = append(items, email.Item{Title: n.Title, URL: e.linkTo(n)})
 		}

@@ -1,6 +1,7 @@
 package push
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -69,11 +70,12 @@ func (e emailer) readState(t *task) (s emailState, err error) {
 	if s.mailbox, err = user.ReadNoticeMailbox(v, uint32(t.group), t.user); err != nil {
 		return s, err
 	}
+	s.mailbox.Language = cmp.Or(s.mailbox.Language, s.mailbox.AsVisitor().Language)
 	if s.items, s.sinceMS, err = user.ReadEmailDue(v, uint32(t.group), t.user); err != nil {
 		return s, err
 	}
 	s.index, s.items = v.Index(), slices.DeleteFunc(s.items, func(i user.DueItem) bool { return !i.Waits() })
-	if at := slices.IndexFunc(s.items, func(i user.DueItem) bool { return i.Conv == user.ScheduledNotices }); at >= 0 && s.mailbox.To() != "" {
+	if at := slices.IndexFunc(s.items, func(i user.DueItem) bool { return i.Conv == user.ScheduledNotices }); at >= 0 && s.mailbox.NoticesTo() != "" {
 		fromMS := max(int64(s.items[at].Pushed)+1, s.sinceMS)
 		s.scheduled, err = user.SelectScheduled(v, uint32(t.group), t.user, func(i *user.ScheduledItem) bool { return i.NoticeMS >= fromMS })
 		if err != nil {
@@ -150,7 +152,7 @@ func (e emailer) mail(ctx context.Context, t *task) time.Duration {
 // It ignores newer messages, so that a busy conversation cannot postpone the notice forever.
 func (e emailer) outdated(ctx context.Context, t *task, earlier *digest, msg *email.Message) bool {
 	s, err := e.readState(t)
-	if err != nil || s.paused || s.mailbox.To() != msg.To {
+	if err != nil || s.paused || s.mailbox.NoticesTo() != msg.To {
 		return true
 	}
 	if d, _ := e.collect(ctx, t.user, &s); !d.includes(earlier) { // it lacks the conversations that could not be read

@@ -201,10 +201,8 @@ func (w *Worker) newMessage(ctx context.Context, u chat.UserID, r *reads.FeedRow
 	case !w.cfg.Preview:
 	case !chat.IsPrivate(r.Conv) && e.Body.Text == "":
 		attachments = e.Structure().Attachments
-	case !chat.IsPrivate(r.Conv) && e.Body.ContentType == "text/markdown":
-		n.Text = cut(markdown.Plain(e.Body.Text))
 	case !chat.IsPrivate(r.Conv):
-		n.Text = cut(e.Body.Text)
+		n.Text = cut(plainText(e))
 	case e.Body.Text == "" || len(e.Body.Text) > sealedBytesMax:
 	case e.edit != 0:
 		n.Sealed = &Sealed{e.Body.Text, e.Sender, chat.Edit.String(), e.Seq, e.edit}
@@ -214,10 +212,19 @@ func (w *Worker) newMessage(ctx context.Context, u chat.UserID, r *reads.FeedRow
 	return message{n, e.MsgNo, attachments}
 }
 
-func cut(text string) string {
+func plainText(e *present) string {
+	if e.Body.ContentType == "text/markdown" {
+		return markdown.Plain(e.Body.Text)
+	}
+	return e.Body.Text
+}
+
+func cut(text string) string { return cutAt(text, textRunes) }
+
+func cutAt(text string, runes int) string {
 	n := 0
 	for i := range text {
-		if n++; n > textRunes {
+		if n++; n > runes {
 			return text[:i] + "…"
 		}
 	}

@@ -54,23 +54,26 @@ type Deps struct {
 	Follow   convlist.Follow
 	Presence *presence.Tracker
 	// Typing sends a user's typing indicator to the other members, if the user may write in the conversation. It must not block.
-	Typing   func(conv chat.ConvID, user chat.UserID)
-	Email    bool // the node has a mailer
-	Backend  Backend
-	Tails    Tails
-	Verify   func(token string) (auth.Principal, error)
-	Registry *Registry         // shared by all sessions of the node
-	Sender   *writes.Sender    // shared by all sessions of the node, and by the HTTP API; nil for a [Listener]
-	Meter    Meter             // nil records no metrics
-	Tracer   *trace.Tracer     // nil if tracing is disabled
-	Accesses *Accesses         // shared by all sessions of the node
-	Sharing  *queries.Sharing  // shared by all sessions of the node
-	Shedder  *queries.Shedder  // shared with the HTTP API; nil rejects no read
-	Writes   *ratelimit.Rate   // the rate limit for each user's writes; nil means unlimited
-	CPU      *cpubudget.Budget // nil means that the process is never overloaded
-	Node     string
-	Logger   *slog.Logger
-	Clock    *clustertime.Clock // nil means the system clock
+	Typing func(conv chat.ConvID, user chat.UserID)
+	Email  bool // the node has a mailer
+
+	EmailNotices bool // the server is configured to send them
+	Backend      Backend
+	Tails        Tails
+	Verify       func(token string) (auth.Principal, error)
+	Registry     *Registry         // shared by all sessions of the node
+	Sender       *writes.Sender    // shared by all sessions of the node, and by the HTTP API; nil for a [Listener]
+	Meter        Meter             // nil records no metrics
+	Tracer       *trace.Tracer     // nil if tracing is disabled
+	Accesses     *Accesses         // shared by all sessions of the node
+	Sharing      *queries.Sharing  // shared by all sessions of the node
+	Shedder      *queries.Shedder  // shared with the HTTP API; nil rejects no read
+	Writes       *ratelimit.Rate   // the rate limit for each user's writes; nil means unlimited
+	GuestWrites  *ratelimit.Rate   // like Writes, and applies to guests in addition
+	CPU          *cpubudget.Budget // nil means that the process is never overloaded
+	Node         string
+	Logger       *slog.Logger
+	Clock        *clustertime.Clock // nil means the system clock
 }
 
 // Transport carries a session's frames.

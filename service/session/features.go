@@ -79,6 +79,9 @@ var capabilities = withPermissions([]capability{
 	{"buttons", fsm.Level8, nil},
 	{"polls", fsm.Level8, nil},
 	{"keep_unread", fsm.Level9, nil},
+	{"inline_clicks", fsm.Level9, nil},
+	{"poll_moderation", fsm.Level9, nil},
+	{"visitor_email", fsm.Level9, func(s *Session) bool { return s.deps.EmailNotices }},
 })
 
 // withPermissions appends the features that only [chat.PermissionFields] declares.

@@ -270,7 +270,7 @@ func (s *Session) handle(req wire.Request, st state, now time.Time) {
 	if len(s.writes.creations) > 0 && !writes.CheckedConcurrently(req) {
 		s.writes.creations.wait(0)
 	}
-	if err := authz.Frame(req.Type()).Admit(&s.who, s.deps.Writes); err != nil {
+	if err := authz.Frame(req.Type()).Admit(&s.who, s.deps.Writes, s.deps.GuestWrites); err != nil {
 		s.failSend(req, err)
 		return
 	}

@@ -165,7 +165,7 @@ func (m *Outgoing) Fill(req wire.Request, who *auth.Principal, device chat.Devic
 		switch {
 		case req.Poll != nil:
 			m.cmd.Text, m.cmd.Controls.Poll = req.Poll.Text(req.Text), chat.PollRules{Count: len(req.Poll.Options), Multiple: req.Poll.Multiple}
-		case req.Click != "":
+		case req.Click != "" && !req.Inline:
 			m.cmd.ThreadOnly = true
 		case req.More && req.Text == "" && len(req.Attachments) == 0:
 			m.cmd.Text = streamPlaceholder

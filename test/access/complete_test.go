@@ -22,7 +22,7 @@ var otherRoutes = map[string]string{
 		POST register, POST login, POST ticket, POST refresh, POST invitation, GET frontends, GET openapi.json, GET sign-in, GET sign-in/{provider},
 		GET sign-in/{provider}/callback, POST sign-in/{provider}/callback, POST sign-in/{provider}/device, POST sign-in/{provider}/ticket,
 		POST sign-in/{provider}/logout, OPTIONS files/{conv}, OPTIONS files/{conv}/{file}, DELETE files/cookie, POST /hooks/{conv}/{secret},
-		GET unsubscribe/{token}, POST unsubscribe/{token}, GET workspace, GET workspace/logo`,
+		GET unsubscribe/{token}, POST unsubscribe/{token}, GET email/visitor, POST email/visitor, GET workspace, GET workspace/logo`,
 	"it concerns only the caller's own data": `
 		GET email/addresses, POST email/verification, POST email/confirm,
 		GET two-factor, POST two-factor/challenge, POST two-factor/confirm, POST two-factor/factors, DELETE two-factor/factors/{id},
@@ -33,6 +33,7 @@ var otherRoutes = map[string]string{
 		DELETE profile/picture, GET settings, PUT settings/{name}, DELETE settings/{name}, GET contacts, PUT contacts/{user}, DELETE contacts/{user},
 		GET drafts, PUT drafts/{conv}, PUT files/cookie, GET account/files, GET addresses, PUT addresses/{address}, DELETE addresses/{address},
 		GET account/incoming, GET do-not-disturb, PUT do-not-disturb, GET email-notices, PUT email-notices,
+		GET conversations/{conv}/email, POST conversations/{conv}/email,
 		GET scheduled, POST scheduled, GET scheduled/{id}, PUT scheduled/{id}, DELETE scheduled/{id}`,
 	"the scope of the token": `
 		POST conversations, POST previews, GET channels, GET users, GET users/{user}, GET users/{user}/picture, GET people, GET presence, POST changes,
@@ -40,8 +41,8 @@ var otherRoutes = map[string]string{
 	"what the caller can read of each conversation": `
 		GET feed, GET search, GET mentions, GET threads, GET users/{user}/conversations, POST keys, GET conversations/{conv}/events, GET conversations/{conv}/picture,
 		GET files/{conv}/{file}, GET files/{conv}/{file}/preview, POST files/{conv}/{file}/link, GET conversations/{conv}/user-groups/{handle}`,
-	"rows.ChangeContent": `HEAD files/{conv}/{file}, PATCH files/{conv}/{file}, DELETE files/{conv}/{file}, PUT files/{conv}/{file}/preview,
-		POST conversations/{conv}/messages/{seq}/close`,
+	"rows.ChangeContent":  `HEAD files/{conv}/{file}, PATCH files/{conv}/{file}, DELETE files/{conv}/{file}, PUT files/{conv}/{file}/preview`,
+	"rows.DeleteMessage":  `POST conversations/{conv}/messages/{seq}/close`,
 	"rows.Write":          `POST conversations/{conv}/keys, POST conversations/{conv}/typing`,
 	"rows.ManageWebhooks": `DELETE conversations/{conv}/incoming/{webhook}, POST conversations/{conv}/incoming/{webhook}/takeover`,
 }
@@ -62,7 +63,7 @@ var commandGuards = map[string]string{
 		Register, Vacate, ClaimAdmin, ChangeAccount, OpenSession, RenewSession, EndSession, DeleteUser, EraseAccount, MakeTicket, SetHandle, ClaimHandle,
 		OpenWithFactor, ConfirmSession, ChangeFactors, ReplaceFactors, RecordSignIn,
 		FreeHandle, SetRecord, SetActive, SetDisabled, ChangeGroup, SetIdentity, MakeLinkedTicket, EndLinked, SupersedeLink, LinkIdentity, UnlinkIdentity,
-		SetApproval, SetExempt, AddAddress, VerifyAddress, ResetPassword`,
+		SetApproval, SetExempt, AddAddress, VerifyAddress, ResetPassword, EmailAll, SetVisitorAddress`,
 	"the role that an admin route requires": `
 		ImportAccount, AddAlias, FollowExport, SetWorkspace,
 		SetEmoji, SetDefault, ResolveCase, MapGroup, EnableChanges, PutWebhook, DeleteWebhook, RotateWebhook, ResumeWebhook, RaiseLevel,

@@ -80,7 +80,8 @@ var trustCommands = map[string]string{
 		SaveScheduled, CancelScheduled, ClaimScheduled, SettleScheduled`,
 	"it schedules or records a delivery, whose recipient is read again when it is sent": `
 		Due, BulkDue, Pushed, PushCursor, HookCursor, EmailDue, Emailed, EmailCursor, QueueEmail, DequeueEmail, SaveEmailUsage`,
-	"it changes how the user signs in, which the package sso tests": `LinkIdentity, UnlinkIdentity, SetApproval, SetExempt`,
+	"it sets up a visitor's notices, whose end TestVisitorAddressEndsWithTrust in service/account tests": `SetVisitorAddress`,
+	"it changes how the user signs in, which the package sso tests":                                      `LinkIdentity, UnlinkIdentity, SetApproval, SetExempt`,
 
 	"it is a step of SCIM, which ends trust with SetActive": `SetRecord, EndOrder, ChangeGroup, MapGroup, EndSync`,
 	"it neither grants nor ends access to an existing account": `
@@ -93,7 +94,8 @@ var trustCommands = map[string]string{
 var trustRows = map[string]string{
 	"it is the state behind an event or a column of the table": `
 		06/01, 06/04, 06/07, 06/08, 06/12, 06/13, 06/31, 06/44, 06/46, 02/0b, 02/2b`,
-	"it ends with its webhook": `06/0a`,
+	"it ends when its user is disabled or signed out everywhere":                                 `06/58`,
+	"it ends with its webhook":                                                                   `06/0a`,
 	"an unverified address receives nothing, and signs in only together with the password":       `06/09`,
 	"it is a pending email, whose link is checked when it is used":                               `2b/00`,
 	"an encryption device fetches nothing without a session, and only its user can sign it away": `02/0e`,

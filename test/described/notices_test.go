@@ -1,6 +1,8 @@
 package described
 
 import (
+	"strings"
+
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/service/push"
@@ -15,4 +17,16 @@ func (w *world) emailNotices() {
 		ann GET email-notices until "enabled":false
 		- GET unsubscribe/$unsubscribe
 		- POST unsubscribe/$unsubscribe`)
+	w.visitorEmail()
+}
+
+func (w *world) visitorEmail() {
+	w.mint(auth.Principal{User: "visitor", Restricted: true, Confined: true, Scopes: auth.Read | auth.Email})
+	w.run(`
+		ann POST conversations {"conv":"ticket","kind":"group","members":[{"user":"visitor","role":"writer"}]}
+		visitor POST conversations/ticket/email {"to":"visitor@example.org","page":"https://shop.example/help"}
+		- GET email/visitor`)
+	_, token, _ := strings.Cut(w.smtp.Next(w, "visitor@example.org").Links[0], "#")
+	w.run(`- POST email/visitor token=`+token, "Content-Type", "application/x-www-form-urlencoded")
+	w.run(`visitor GET conversations/ticket/email until "visitor@example.org"`)
 }

@@ -122,8 +122,9 @@ func (s *missedSearch) run(group uint32, lastCall chat.Seq) (err error) {
 		}
 	}
 	var list []rows.Mention
+	coversAll := s.in.row.Kind == chat.Direct || k.EmailAll
 	switch {
-	case s.in.row.Kind == chat.Direct && k.Notify.In(chat.Direct, chat.NotifyDefault) == chat.NotifyAll:
+	case coversAll && k.Notify.In(chat.Direct, chat.NotifyDefault) == chat.NotifyAll:
 		err = s.addDirect()
 	case k.Flags&rows.Mentioned != 0 || k.Behind:
 		if list, err = rows.ReadMentions(r, group, s.User, rows.Mention{}, MentionsCounted); err == nil {

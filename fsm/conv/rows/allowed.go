@@ -39,7 +39,7 @@ const (
 	MentionAll                   // use @all or @here
 	ExceedLimits                 // ignore slow mode, and have higher limits for keys and invite links
 	ChangeContent                // change a message or an upload, or the preview of either
-	DeleteMessage                // delete one message
+	DeleteMessage                // delete one message, or close a poll
 	PinMessage                   // pin or unpin a message
 	SetTopic                     // change only the topic, which ChangeSettings allows too
 	Invite                       // add a reader or writer, directly or with an invite link

@@ -55,7 +55,9 @@ type Mark struct {
 	Skipped   bool    // the server has moved Read past messages that the user has not read, for example when it added the user
 	Confirmed Receipt // if Skipped is set, the positions that the user has reached
 
-	Own OwnMessages // requires feature level 9
+	// These fields require feature level 9.
+	Own      OwnMessages
+	EmailAll bool // email notices cover every message of this group conversation, as they do in a direct one
 
 	Changed bool // in memory only: the row has to be rewritten
 }
@@ -70,7 +72,7 @@ func (k *Mark) walk(c *flat.Codec) {
 	flat.Uint(c, &k.MutedUntil)
 	flat.Uint(c, &k.Wrote)
 	hasThreads := k.Behind || k.LiftedMS != 0
-	ofLaterLevel := k.Skipped || k.Own != ""
+	ofLaterLevel := k.Skipped || k.Own != "" || k.EmailAll
 	extended := k.Notify != chat.NotifyDefault || hasThreads || ofLaterLevel
 	if c.More(k.Left.Seq != 0 || extended) {
 		k.Left.walk(c)
@@ -78,7 +80,7 @@ func (k *Mark) walk(c *flat.Codec) {
 	}
 	if c.More(extended) {
 		flat.Byte(c, &k.Notify)
-		c.Flags(&k.Behind, &k.Skipped)
+		c.Flags(&k.Behind, &k.Skipped, &k.EmailAll)
 		flat.Uint(c, &k.LiftedMS)
 	}
 	if k.Skipped {

@@ -2,7 +2,7 @@ import { base64url } from "../base64url.js";
 import { ChatError } from "../errors.js";
 
 /** Something that a restricted token can allow. See docs/guides/authentication.md. */
-export type Permission = "read" | "send" | "manage" | "direct" | "profile" | "push";
+export type Permission = "read" | "send" | "manage" | "direct" | "profile" | "push" | "email";
 
 /** The options of `Backend.token`. */
 export interface TokenOptions {
@@ -18,7 +18,7 @@ export interface TokenOptions {
 
 const secretBytesMin = 32;
 const userID = /^[!$&-+.0-9:;<=>@A-Z[\]^_`a-z{|}-]{1,120}$/;
-const permissions: readonly string[] = ["read", "send", "manage", "direct", "profile", "push"] satisfies Permission[];
+const permissions: readonly string[] = ["read", "send", "manage", "direct", "profile", "push", "email"] satisfies Permission[];
 const utf8 = (text: string) => new TextEncoder().encode(text);
 
 /** Signs JSON Web Tokens with the cluster's auth secret. */

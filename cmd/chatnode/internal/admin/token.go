@@ -55,7 +55,7 @@ own conversations and their members.`,
 	cmd.Flags().String("device", "", "restrict the token to this device ID")
 	cmd.Flags().BoolVar(&admin, "admin", false, "grant full administrator rights")
 	cmd.Flags().StringSlice("role", nil, "grant only these roles: read, operate, backup or app (comma-separated)")
-	cmd.Flags().StringSliceVar(&can, "can", nil, "restrict the token to these permissions: read, send, manage, direct, profile or push (comma-separated)")
+	cmd.Flags().StringSliceVar(&can, "can", nil, "restrict the token to these permissions: read, send, manage, direct, profile, push or email (comma-separated)")
 	cmd.Flags().BoolVar(&confined, "confined", false, "confine the token to the user's own conversations and their members")
 	cmd.Flags().DurationVar(&ttl, "ttl", 24*time.Hour, "how long the token stays valid")
 	return cmd
