@@ -23,6 +23,8 @@ func framePage(chat *file) *file { return newFile(chatPage, installLinks.Replace
 func (p *Pages) serveLoader(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Cross-Origin-Resource-Policy", "cross-origin")
 	w.Header().Set("Access-Control-Allow-Origin", "*") // for a script tag with the attribute crossorigin
+	// A browser that has the script runs it without waiting for the node, so window.chatnode exists during an outage too.
+	w.Header().Set("Cache-Control", "max-age=600, stale-while-revalidate=604800")
 	p.files[loaderFile].serve(w, r)
 }
 
@@ -43,6 +45,9 @@ func (p *Pages) serveFrame(w http.ResponseWriter, r *http.Request) {
 		page, ancestors = newFile(chatPage, []byte(strings.Replace(string(page.plain), "</head>", meta, 1))), ""
 	}
 	h.Set("Content-Security-Policy", withAncestors(h.Get("Content-Security-Policy"), ancestors))
+	// A site with Cross-Origin-Embedder-Policy can frame only pages that have both headers.
+	h.Set("Cross-Origin-Resource-Policy", "cross-origin")
+	h.Set("Cross-Origin-Embedder-Policy", "require-corp")
 	page.serve(w, r)
 }
 

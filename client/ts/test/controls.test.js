@@ -4,7 +4,9 @@ import { test } from "node:test";
 import { Backend } from "../dist/backend/index.js";
 import { addressCommand, begunCommand, botCommands } from "../dist/compose/bot-commands.js";
 import { buttonsOf, clickButton, closePoll, commandOf, pollOf, setCommands, structureOf, timelineOf } from "../dist/index.js";
-import { optionFields, pollMessage, pressButton, toggleVote } from "../dist/messages/controls.js";
+import { optionFields, pollMessage, pressButton, readOwnClick, toggleVote } from "../dist/messages/controls.js";
+import { readPage } from "../dist/state/history.js";
+import { MessageLog } from "../dist/state/log.js";
 import { client, fresh, urls } from "./nodes.js";
 import { shows, started } from "./stores.js";
 
@@ -78,6 +80,29 @@ for (const multiple of [false, true]) {
     assert.equal((await shown(seq, ({ deleted }) => deleted)).poll, undefined);
   });
 }
+
+test("the user's own click is found among those of others", async (t) => {
+  const { ann, bot, conv } = await room(t);
+  const { seq } = await bot.send({ conv, text: "Deploy?", buttons: [yes, no] });
+  await clickButton(bot, conv, seq, yes);
+  assert.equal(await readOwnClick(ann, conv, seq), undefined);
+  for (const [user, button] of [[ann, yes], [ann, no], [bot, yes]]) await clickButton(user, conv, seq, button);
+  assert.equal(await readOwnClick(ann, conv, seq), "no");
+});
+
+test("a log that has missed votes reads the poll again, and counts no vote twice", async (t) => {
+  const { ann, bot, conv } = await room(t);
+  const { seq } = await bot.send({ conv, text: "Tea?", poll: { options: ["Yes", "No"] } });
+  const read = (query) => readPage(ann, conv, query);
+  const log = new MessageLog(read, "ann");
+  log.begin(await read({}));
+  const skipped = await bot.addReaction(conv, seq, "1️⃣");
+  await ann.addReaction(conv, seq, "1️⃣");
+  log.append([{ type: "skip", seq: skipped.seq }]);
+  await log.reread(seq, () => read({ after: seq - 1, limit: 1 }));
+  log.append((await ann.history(conv, { after: skipped.seq })).entries);
+  assert.equal(pollOf(log.find(seq), log.find(seq).note).options[0].votes, 2);
+});
 
 test("a backend sends and closes a poll", async (t) => {
   const { conv, shown } = await room(t);

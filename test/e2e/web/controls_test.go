@@ -34,6 +34,7 @@ func TestControls(t *testing.T) {
 		t.Errorf("a click can be edited: %s", menu)
 	}
 	w.load("")
+	call[string](ann, "says", ".choices button:has(svg)", "Order") // also after a reload
 
 	call[bool](ann, "choose", "Order more tea?", "Reply")
 	w.submits(talkBox, "/poll Which tea?")
@@ -55,6 +56,11 @@ func TestControls(t *testing.T) {
 	w.expects(".reactions li", "e.dataset.emoji", chat.VoteFor(4)) // the poll has no such option
 	accessible(ann)
 	w.shots("controls")
+	call[bool](ann, "press", ".poll button", "View votes")
+	call[string](ann, "says", "dialog .rowb", "Black")
+	accessible(ann)
+	ann.shot("votes")
+	call[bool](ann, "press", "dialog button", "Done")
 	call[bool](ann, "press", ".poll button", "Close poll")
 	call[bool](ann, "press", "dialog button", "Close poll")
 	call[string](ann, "says", ".poll", "Closed · 2 votes")
@@ -64,4 +70,33 @@ func TestControls(t *testing.T) {
 	w.expects(".option", "e.ariaDisabled", "true|true")
 	w.becomes(chat.Reader)
 	call[bool](ann, "gone", ".choices")
+}
+
+// TestPinnedPollAndOfflineVote follows the votes of a pinned poll, and then votes and reacts while the node is down.
+func TestPinnedPollAndOfflineVote(t *testing.T) {
+	t.Parallel()
+	c, _, ann := withAnn(t)
+	bob := program(t, c, "bob")
+	defer func() { _ = bob.Close() }()
+	w := writer{ann, c, bob, "tea"}
+	w.must(bob.Create(t.Context(), client.Conversation{Conv: w.conv, Kind: chat.Group, Title: "Tea", Members: []chat.Change{{User: "ann", Role: chat.Admin}}}))
+	poll := sendAs(t, bob, client.Message{Conv: w.conv, Text: "Which tea?", Poll: &chat.NewPoll{Options: []string{"Green", "Black"}}})
+	w.must(bob.Pin(t.Context(), w.conv, poll))
+	w.must(bob.AddReaction(t.Context(), w.conv, poll, "👍"))
+	w.load("/pins")
+	w.expects(".tally b", "text(e)", "0|0")
+	w.must(bob.Vote(t.Context(), w.conv, poll, 1))
+	w.expects(".tally b", "text(e)", "0|1")
+	accessible(ann)
+	ann.shot("pinned poll")
+
+	w.load("")
+	call[string](ann, "says", ".poll button", "Close poll") // as an admin
+	c.Nodes[0].Kill(t)
+	call[string](ann, "says", ".now", "onnect")
+	for _, selector := range []string{".option:first-child", ".reactions button"} {
+		call[bool](ann, "press", selector, "")
+		call[string](ann, "says", ".toast", "Try again")
+		call[bool](ann, "press", ".toast button", "Close")
+	}
 }

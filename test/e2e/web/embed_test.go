@@ -118,7 +118,7 @@ func TestScriptTag(t *testing.T) {
 	}
 	bob := page.openChat()
 	call[string](bob, "focused", "Message to Chat")
-	call[string](bob, "says", ".void", "No messages yet")
+	call[string](bob, "says", ".void", "How can we help?")
 	if run[bool](bob, `!!person.find(".day, .system")`) {
 		t.Error("an empty chat shows when it was created")
 	}

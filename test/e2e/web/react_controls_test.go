@@ -52,6 +52,8 @@ func reactButtons(t *testing.T, s *reactSite, ann *person) {
 	call[bool](ann, "press", ".chatnode-choices button", "Approve")
 	call[string](ann, "says", ".chatnode-choices button:has(svg)", "Approve")
 	call[string](ann, "says", ".chatnode-message button", "1 reply")
+	s.enter(ann, "/guide", "Releases")
+	call[string](ann, "says", ".chatnode-choices button:has(svg)", "Approve")
 
 	// The bot removes the buttons while another click is on its way.
 	call[bool](ann, "hold", `"type":"send"`)
@@ -60,6 +62,7 @@ func reactButtons(t *testing.T, s *reactSite, ann *person) {
 	noError(t, err)
 	call[string](ann, "says", ".chatnode-message", "Deployed")
 	call[bool](ann, "gone", ".chatnode-choices")
+	call[string](ann, "says", ".chatnode-message:focus", "Deployed")
 	run[any](ann, "void person.answer()")
 	call[string](ann, "says", mainPane, "This choice is no longer available")
 

@@ -6,6 +6,7 @@ import type { Entry } from "../protocol.js";
 import { countReaction, sameReaction } from "../reactions.js";
 import type { Noted } from "../state/entries.js";
 import type { TimelineMessage } from "../state/snapshot.js";
+import { requireConnection } from "./connected.js";
 
 /** Something that the user can do with a message. */
 export type MessageAction = "react" | "quote" | "thread" | "edit" | "copy" | "report" | "delete";
@@ -51,6 +52,7 @@ export const hasReaction = (reactions: readonly string[], emoji: string): boolea
 
 /** Adds a reaction, or removes it if it is among the user's `own` ones. */
 export async function toggleReaction(client: Client, { conv, seq, amend }: ActionTarget, own: readonly string[], emoji: string): Promise<void> {
+  await requireConnection(client);
   const remove = hasReaction(own, emoji);
   const { features } = client.welcome ?? (await client.ready());
   // A former member of an encrypted conversation can remove only their latest reaction.

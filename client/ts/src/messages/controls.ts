@@ -1,33 +1,55 @@
 // What the user interfaces share about buttons and polls.
 import type { Client } from "../client.js";
-import { clickButton, type Poll, type PollOption } from "../controls.js";
+import type { Poll, PollOption } from "../controls.js";
+import { structureOf } from "../message.js";
 import type { Button, NewPoll } from "../protocol.js";
 import { perClient } from "../state/store.js";
+import { requireConnection } from "./connected.js";
 
 export { hasPolls } from "./has-polls.js";
 
 export const pollOptionsMax = 10;
 export const pollOptionLengthMax = 200;
 const repeatAfter = 2000; // ms
+const repliesSearched = 200; // the most that one page can have
 
 const recentOf = /* @__PURE__ */ perClient(() => new Set<string>());
 
+/** Returns the value of the user's click on a message, while that click is in the outbox. */
+export const unsentClick = (client: Client, conv: string, seq: number): string | undefined =>
+  client.outbox(conv).find(({ click, state, target }) => click && state === "waiting" && target === seq)?.click;
+
+/** Returns the value of the user's last click among the latest replies to a message. */
+export async function readOwnClick(client: Client, conv: string, seq: number): Promise<string | undefined> {
+  const { entries, notes = [] } = await client.history(conv, { view: "thread", target: seq, limit: repliesSearched });
+  const deleted = new Set(notes.filter(({ erased }) => erased).map((note) => note.seq));
+  const own = entries.filter((entry) => entry.sender === client.user && entry.target === seq && !deleted.has(entry.seq));
+  return own.map((entry) => structureOf(entry).click).filter(Boolean).at(-1);
+}
+
 /**
  * Clicks a button, unless a click on that message is still unsent or has only just been sent. Resolves to whether the click was stored. The
- * outbox reports a failure.
+ * outbox reports a failure. With `inline`, the click also appears in the conversation, if the server can do that.
  */
-export async function pressButton(client: Client, conv: string, seq: number, button: Button): Promise<boolean> {
+export async function pressButton(client: Client, conv: string, seq: number, button: Button, inline = false): Promise<boolean> {
   const recent = recentOf(client);
   const key = `${conv} ${seq} ${button.value}`;
-  if (recent.has(key) || client.outbox().some((one) => one.click && one.state === "waiting" && one.conv === conv && one.target === seq)) return false;
+  if (recent.has(key) || unsentClick(client, conv, seq)) return false;
   recent.add(key);
   setTimeout(() => recent.delete(key), repeatAfter);
-  return clickButton(client, conv, seq, button).then(() => true, () => false);
+  const click = { conv, target: seq, text: button.label, click: button.value };
+  return client.send(inline && client.has("inline_clicks") ? { ...click, inline } : { ...click, only: "thread" }).then(() => true, () => false);
 }
 
 /** Votes for an option, or withdraws the user's vote for it. */
-export const toggleVote = (client: Client, conv: string, seq: number, { reaction, own }: PollOption): Promise<unknown> =>
-  own ? client.removeReaction(conv, seq, reaction) : client.addReaction(conv, seq, reaction);
+export async function toggleVote(client: Client, conv: string, seq: number, { reaction, own }: PollOption): Promise<void> {
+  await requireConnection(client);
+  await (own ? client.removeReaction(conv, seq, reaction) : client.addReaction(conv, seq, reaction));
+}
+
+/** Returns whether the user may close a poll. `moderates` says whether they may delete other users' messages. */
+export const mayClosePoll = (client: Client, author: string, moderates: boolean): boolean =>
+  author === client.user || (moderates && client.has("poll_moderation"));
 
 export const totalVotes = ({ options }: Poll): number => options.reduce((sum, { votes }) => sum + votes, 0);
 

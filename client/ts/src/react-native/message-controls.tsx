@@ -13,7 +13,7 @@ import { useColors } from "./theme.js";
 export function MessageButtons({ conv, message }: ControlsProps): ReactElement | null {
   const format = useFormat();
   const colors = useColors();
-  const { click, clicked } = useControls(conv, message);
+  const { click, clicked, sending } = useControls(conv, message);
   if (!click) return null;
   return (
     <>
@@ -30,7 +30,7 @@ export function MessageButtons({ conv, message }: ControlsProps): ReactElement |
           );
         })}
       </View>
-      <Label size="small" color="muted">{format.text("choiceIsPublic")}</Label>
+      <Label size="small" color="muted">{format.text(sending ? "sending" : "choiceIsPublic")}</Label>
     </>
   );
 }

@@ -1,26 +1,41 @@
 "use client";
-import { useState, type CSSProperties, type ReactElement } from "react";
+import { useLayoutEffect, useRef, useState, type ComponentProps, type CSSProperties, type ReactElement } from "react";
 import { pollOptionLengthMax, totalVotes } from "../messages/controls.js";
 import { FormDialog } from "./form-dialog.js";
 import { Icon } from "./icon-button.js";
 import { useFormat } from "./settings.js";
 import { useControls, usePollForm, type ControlsProps, type NewPollProps } from "./use-controls.js";
 
+/** A button that another user's action can remove. If it has the focus then, its message takes it. */
+function TransientButton(props: ComponentProps<"button">): ReactElement {
+  const ref = useRef<HTMLButtonElement>(null);
+  useLayoutEffect(() => {
+    const button = ref.current!;
+    return () => {
+      const message = button.closest<HTMLElement>(".chatnode-message");
+      if (!message || document.activeElement !== button) return;
+      message.tabIndex = -1;
+      message.focus({ preventScroll: true });
+    };
+  }, []);
+  return <button ref={ref} type="button" {...props} />;
+}
+
 export function MessageButtons({ conv, message }: ControlsProps): ReactElement | null {
   const format = useFormat();
-  const { click, clicked } = useControls(conv, message);
+  const { click, clicked, sending } = useControls(conv, message);
   if (!click) return null;
   return (
     <div className="chatnode-choices">
       {message.buttons?.map((button) => (
-        <button
-          key={button.value} type="button" className="chatnode-button" onClick={() => click(button)}
+        <TransientButton
+          key={button.value} className="chatnode-button" onClick={() => click(button)}
           data-primary={button.style === "primary" || undefined} data-danger={button.style === "danger" || undefined}
         >
           {button.value === clicked && <Icon icon="check" label={format.text("sent")} />}<bdi>{button.label}</bdi>
-        </button>
+        </TransientButton>
       ))}
-      <small className="chatnode-aside">{format.text("choiceIsPublic")}</small>
+      <small className="chatnode-aside">{format.text(sending ? "sending" : "choiceIsPublic")}</small>
     </div>
   );
 }
@@ -43,7 +58,7 @@ export function PollOptions({ conv, message }: ControlsProps): ReactElement | nu
         </button>
       ))}
       <small className="chatnode-aside">{state} · {format.text("pollVotes", { count: total })} · {format.text("pollNotAnonymous")}</small>
-      {close && <button type="button" className="chatnode-link" onClick={() => setClosing(() => close)}>{format.text("closePoll")}</button>}
+      {close && <TransientButton className="chatnode-link" onClick={() => setClosing(() => close)}>{format.text("closePoll")}</TransientButton>}
       {error && <p className="chatnode-error" role="alert">{format.error(error)}</p>}
       {closing && (
         <FormDialog title={format.text("closePoll")} action={format.text("closePoll")} request={closing} onClose={() => setClosing(undefined)}>

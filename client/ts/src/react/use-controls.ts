@@ -1,8 +1,8 @@
 "use client";
-import { useEffect, useRef, useState } from "react";
+import { useCallback, useEffect, useRef, useState, useSyncExternalStore } from "react";
 import { closePoll, type Poll, type PollOption } from "../controls.js";
 import type { ChatError } from "../errors.js";
-import { optionFields, pollMessage, pressButton, toggleVote } from "../messages/controls.js";
+import { mayClosePoll, optionFields, pollMessage, pressButton, readOwnClick, toggleVote, unsentClick } from "../messages/controls.js";
 import { destinationOf } from "../names.js";
 import type { Button } from "../protocol.js";
 import type { TimelineMessage } from "../state/snapshot.js";
@@ -18,8 +18,10 @@ export interface ControlsProps {
 /** What the user can do with the buttons or the poll of a message. Each function is set only if the user may call it. */
 export interface Controls {
   click?(this: void, button: Button): void;
-  /** The value of the button that the user has last clicked here. */
+  /** The value of the button that the user has last clicked. */
   clicked?: string;
+  /** The value of the button whose click is still in the outbox. */
+  sending?: string;
   /** The message's poll, including the user's votes that the server has not confirmed yet. */
   poll?: Poll;
   /** Votes for an option of `poll`, or withdraws the vote. */
@@ -33,15 +35,30 @@ export interface Controls {
 export function useControls(conv: string, message: TimelineMessage): Controls {
   const chat = useChat();
   const may = usePermissions(conv);
-  const [clicked, setClicked] = useState<string>();
+  const { click, clicked, sending } = useClicks(conv, message);
   const { poll, vote, error } = useVotes(conv, message);
   const open = may.react && !!poll && !poll.closed;
   return {
-    poll, clicked, error,
-    click: may.reply ? (button) => void pressButton(chat, conv, message.seq, button).then((stored) => stored && setClicked(button.value)) : undefined,
+    poll, clicked, sending, error,
+    click: may.reply ? click : undefined,
     vote: open ? vote : undefined,
-    close: open && message.sender === chat.user ? () => closePoll(chat, conv, message.seq) : undefined,
+    close: open && mayClosePoll(chat, message.sender, may.deleteOthers) ? () => closePoll(chat, conv, message.seq) : undefined,
   };
+}
+
+function useClicks(conv: string, { seq, buttons, replies }: TimelineMessage) {
+  const chat = useChat();
+  const [clicked, setClicked] = useState<string>();
+  const subscribe = useCallback((changed: () => void) => chat.on("outbox", changed), [chat]);
+  const sending = useSyncExternalStore(subscribe, () => unsentClick(chat, conv, seq), () => undefined);
+  const mayHaveClicked = !!buttons && replies > 0 && !sending;
+  useEffect(() => {
+    let current = true;
+    if (mayHaveClicked) readOwnClick(chat, conv, seq).then((value) => current && value && setClicked(value), () => {}); // the buttons work without the mark
+    return () => void (current = false);
+  }, [chat, conv, seq, mayHaveClicked]);
+  const click = (button: Button) => void pressButton(chat, conv, seq, button).then((stored) => stored && setClicked(button.value));
+  return { click, clicked, sending };
 }
 
 interface Toggle {

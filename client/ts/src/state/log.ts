@@ -133,6 +133,17 @@ export class MessageLog extends Observable {
     this.#notify();
   }
 
+  /** Reads a loaded message again, because the server has skipped changes to it. `read` returns a page that has the message. */
+  async reread(seq: number, read: () => Promise<NotedPage>): Promise<void> {
+    await this.#load(read(), (_, [fresh]) => {
+      for (const { entries } of this.#runs) {
+        const at = indexOf(entries, seq);
+        if (fresh?.seq === seq && entries[at]?.seq === seq) entries[at] = fresh;
+      }
+    });
+    this.#notify();
+  }
+
   /** Applies a change for which no entry will arrive. */
   amend(change: Entry): void {
     this.#apply(change);

@@ -25,8 +25,8 @@ const UnknownUserNotice = lazy(() => import("./unknown-user-notice.js"), "Unknow
 
 const noticesMax = 3; // that leave room for the text of an empty conversation
 
-// at is a reference, which gets the ways to move through the messages.
-export function Conversation({ model, room, go, tell, place, at, onClose, Bar = Header }) {
+// at is a reference, which gets the ways to move through the messages. The children stand above the composer.
+export function Conversation({ model, room, go, tell, place, at, onClose, Bar = Header, Empty = EmptyState, children }) {
   useChanges(room, model.people, model.status);
   const [opened, setOpened] = useState(false);
   const title = model.title(room);
@@ -62,7 +62,7 @@ export function Conversation({ model, room, go, tell, place, at, onClose, Bar = 
     <${Bar} model=${model} room=${room} title=${title} open=${place.panel} panel=${panel} onBack=${onClose} />
     <div class="stage">
       ${locked ? html`<${Encryption} part="Locked" model=${model} />` : !opened && html`<${Skeleton} />`}
-      ${opened && !locked && !room.gone && html`<${Stage} model=${model} room=${room} at=${at} tell=${tell} timeline=${timeline} />`}
+      ${opened && !locked && !room.gone && html`<${Stage} model=${model} room=${room} at=${at} tell=${tell} timeline=${timeline} Empty=${Empty} />`}
     </div>
     ${threads > 0 && !locked && place.panel !== "thread" && html`<${JumpButton} part="JumpToReplies" onClick=${() => go(`${address}/thread/${answer}`)} />`}
     <${Activity} model=${model} room=${room} place=${place} at=${at} go=${go} opened=${opened} />
@@ -70,13 +70,14 @@ export function Conversation({ model, room, go, tell, place, at, onClose, Bar = 
     <div class="now" role="status"><${StatusLine} model=${model} room=${room} /></div>
     ${model.has("guests") && !room.asGuest && html`<${GuestNotice} model=${model} room=${room} />`}
     ${room.direct && !room.private && model.people.unknown(room.other) && html`<${UnknownUserNotice} model=${model} room=${room} />`}
+    ${children}
     ${!locked && !model.privacy?.statusOf(room)?.outside && html`<${Foot} model=${model} room=${room} opened=${opened} at=${at} onFailure=${setFailure} />`}
     ${over}
   </section>`;
 }
 
 // The messages, and the buttons that float above them.
-function Stage({ model, room, at, tell, timeline }) {
+function Stage({ model, room, at, tell, timeline, Empty }) {
   const { log, pending, reads } = room;
   const [seen, setSeen] = useState(null); // the newest entry when the reader went up
   const moved = (left) => {
@@ -86,7 +87,7 @@ function Stage({ model, room, at, tell, timeline }) {
   const empty = log.newest?.first && log.entries.length <= noticesMax && !log.entries.some(isMessage) && !pending.length && !room.ended;
   return [
     log.shown && html`<${Timeline} log=${log} pending=${pending} ...${timeline} home=${reads.from?.seq} at=${at} onMoved=${moved} />`,
-    empty && html`<${EmptyState} model=${model} room=${room} tell=${tell} />`,
+    empty && html`<${Empty} model=${model} room=${room} tell=${tell} />`,
     reads.skipped && html`<${JumpButton} part="JumpToUnread" reads=${reads} mentioned=${room.row.mentions > 0} at=${at} />`,
     seen && html`<${JumpButton} part="JumpToLatest" newCount=${log.countAfter(seen)} onClick=${() => at.current.newest()} />`,
   ];

@@ -2,7 +2,7 @@
 // buttons of a message are tab stops only while the message has the focus.
 import { useLayoutEffect } from "../ui/view.js";
 
-const controls = "a, button";
+const controls = "a, button:not([data-awaited])"; // a choice that a visitor is asked to make is always a tab stop
 
 /** Makes the controls of a message tab stops when the focus enters it, and reverts that when the focus leaves. */
 function updateTabStops({ type, target, relatedTarget }) {

@@ -10,10 +10,14 @@ import { placeOf } from "../shell/place.js";
 import { IconButton } from "../ui/icon-button.js";
 import { lazy, preloadAll } from "../ui/lazy.js";
 import { applyColor } from "./color.js";
-import { onHost, options, reload, tellHost } from "./host.js";
+import { onHost, options, reload, SignedOut, tellHost } from "./host.js";
 import { startModel } from "./model.js";
+import { Greeting, TicketNotices } from "./ticket.js";
 
 const ThreadPanel = lazy(() => import("../conversation/thread-panel.js"), "ThreadPanel");
+
+const retryLeast = 2000; // ms
+const retryMost = 60_000;
 
 const refusal = document.querySelector("meta[name=refusal]")?.getAttribute("content");
 const close = () => options.inline || tellHost("close");
@@ -24,16 +28,16 @@ const Bar = () => html`<header class="bar brand"><h1 class="grow cut" dir="auto"
 /** @param {{children: unknown}} props */
 const Shell = ({ children }) => html`<main class="app inside embedded"><section class="talk"><${Bar} /><div class="stage">${children}</div></section></main>`;
 
-/** Tells the visitor that there is no chat, and the site's developer why. @param {{reason: string}} props */
-function Unavailable({ reason }) {
+/** Tells the visitor that there is no chat, and the site's developer why. @param {{reason: string, retry?: () => void}} props */
+function Unavailable({ reason, retry = reload }) {
   useEffect(() => tellHost("error", { message: reason }), [reason]);
   return html`<${Shell}><div class="void" role="alert"><p>${t("embed.unavailable")}</p>
     ${refusal ? html`<p class="soft" lang="en" dir="ltr">${refusal}</p>`
-      : html`<button class="btn" onClick=${reload}>${t("common.retry")}</button>`}</div><//>`;
+      : html`<button class="btn" onClick=${retry}>${t("common.retry")}</button>`}</div><//>`;
 }
 
-/** @param {{model: import("../state/model.js").Model, room: import("../state/room.js").Room, open: boolean}} props */
-function Chat({ model, room, open }) {
+/** @param {{model: import("../state/model.js").Model, room: import("./room.js").EmbeddedRoom, open: boolean, page: string}} props */
+function Chat({ model, room, open, page }) {
   const [place, setPlace] = useState({});
   const at = useRef();
   useChanges(model, model.people, model.status, room.rowChanges);
@@ -53,7 +57,8 @@ function Chat({ model, room, open }) {
   const shared = { model, room, place, at, go, tell() {} };
   const thread = place.panel === "thread";
   return html`<main class=${thread ? "app inside embedded beside" : "app inside embedded"}>
-    <${Conversation} key=${room.turn} ...${shared} Bar=${Bar} />
+    <${Conversation} key=${room.turn} ...${shared} Bar=${Bar} Empty=${room.ticket ? Greeting : undefined}>
+      ${room.ticket && html`<${TicketNotices} room=${room} page=${page} />`}<//>
     ${thread && html`<${ThreadPanel} key=${place.of} ...${shared} onClose=${() => setPlace({})} />`}
     ${model.files && html`<${Attachments} part="Overlay" ...${shared} />`}</main>`;
 }
@@ -66,9 +71,30 @@ function closeOnEscape(event) {
   else close();
 }
 
+/**
+ * Starts the model. After an outage of the site it tries again with a backoff, and after any failure when the chat is opened.
+ * @param {boolean} open
+ */
+function useStart(open) {
+  const [{ started, error }, setResult] = useState({});
+  const [attempt, setAttempt] = useState(0);
+  const retry = () => {
+    setResult({});
+    setAttempt(attempt + 1);
+  };
+  useLayoutEffect(() => void (refusal || startModel().then((result) => setResult({ started: result }), (cause) => setResult({ error: cause }))), [attempt]);
+  useEffect(() => void (open && error && retry()), [open]);
+  useEffect(() => {
+    if (!error || error instanceof SignedOut) return;
+    const timer = setTimeout(setAttempt, Math.min(retryLeast * 2 ** attempt, retryMost), attempt + 1);
+    return () => clearTimeout(timer);
+  }, [error]);
+  return { started, failure: refusal ?? error?.message, retry };
+}
+
 export function Frame() {
-  const [{ started, failure = refusal }, setState] = useState({});
   const [open, setOpen] = useState(false);
+  const [page, setPage] = useState(options.origin); // the script of 0.8.0 does not send the page
   useLayoutEffect(() => {
     document.title = options.title || t("embed.title");
     document.documentElement.style.setProperty("--clock", String(clock(new Date(2000, 0, 1, 12)).length));
@@ -77,10 +103,11 @@ export function Frame() {
     onHost("open", (message) => {
       if (message.focus) window.focus(); // a frame loses the focus while it loads
       setOpen(message.open);
+      if (message.page) setPage(message.page);
     });
     tellHost("ready");
-    if (!refusal) startModel().then((result) => setState({ started: result }), (error) => setState({ failure: error.message }));
   }, []);
-  if (failure) return html`<${Unavailable} reason=${failure} />`;
-  return started ? html`<${Chat} ...${started} open=${open} />` : html`<${Shell}><${Skeleton} /><//>`;
+  const { started, failure, retry } = useStart(open);
+  if (failure) return html`<${Unavailable} reason=${failure} retry=${retry} />`;
+  return started ? html`<${Chat} ...${started} open=${open} page=${page} />` : html`<${Shell}><${Skeleton} /><//>`;
 }

@@ -1,7 +1,7 @@
 // The frame's side of the messages that it exchanges with loader.js. Released loaders may be cached, so only add to them.
 //
 //   To the site:    ready, reloading, session (a request), status {unread, label}, close, error {message}
-//   From the site:  open {open, focus}, session {session} or {error}
+//   From the site:  open {open, focus, page}, session {session} or {error, signedOut}
 
 /** @typedef {{token: string, conv: string, user: string}} HostSession */
 
@@ -35,17 +35,20 @@ function subjectOf(token) {
   }
 }
 
+/** The site's route has refused a token. Unlike after an outage, the conversation must leave the screen. */
+export class SignedOut extends Error {}
+
 /** Asks the site for a token. @returns {Promise<HostSession>} */
 export async function requestSession() {
   /** @type {(() => void)[]} */
   const stops = [];
-  const { session, error } = await new Promise((resolve) => {
+  const { session, error, signedOut } = await new Promise((resolve) => {
     const timer = setTimeout(resolve, sessionWithin, { error: "the site's route for tokens did not respond" });
     stops.push(onHost("session", resolve), () => clearTimeout(timer));
     tellHost("session");
   });
   for (const stop of stops) stop();
-  if (error) throw new Error(error);
+  if (error) throw signedOut ? new SignedOut(error) : new Error(error);
   const { token, conv, user = subjectOf(token) } = session ?? {};
   if (![token, conv, user].every((value) => value && typeof value === "string")) {
     throw new Error('the route for tokens must return {"token": a JWT, "conv": the ID of a conversation}');

@@ -4,7 +4,8 @@ import { withTimeout } from "../../sdk/retry.js";
 import { t } from "../i18n/translate.js";
 import { scoped } from "../lib/storage.js";
 import { Model } from "../state/model.js";
-import { options, reload, requestSession, tellHost } from "./host.js";
+import { options, reload, requestSession, SignedOut, tellHost } from "./host.js";
+import { EmbeddedRoom } from "./room.js";
 
 const storageWithin = 2000; // ms
 
@@ -17,11 +18,18 @@ class EmbeddedModel extends Model {
 
   /** @param {string} feature */
   has(feature) {
+    const open = /** @type {EmbeddedRoom | null} */ (this.open);
+    if (feature === "polls" && open?.ticket) return false; // a visitor can still vote
     return !withheld.includes(feature) && super.has(feature);
   }
 
   title() {
     return options.title || t("embed.title");
+  }
+
+  /** @param {string} id */
+  newRoom(id) {
+    return new EmbeddedRoom(this.client, id);
   }
 }
 
@@ -33,7 +41,7 @@ async function openStorage() {
   return Object.assign(usable, { binary: false, channel: `chatnode-embed ${options.origin}` });
 }
 
-/** Connects with the site's token. The history stays in memory, because the frame does not learn when the user signs out of the site. */
+/** Connects with the site's token. The history stays in memory, because the frame may not learn when the user signs out of the site. */
 export async function startModel() {
   const [first, storage] = await Promise.all([requestSession(), openStorage()]);
   const { user, conv } = first;
@@ -42,6 +50,7 @@ export async function startModel() {
   const token = async () => {
     const next = unused ? first : await requestSession().catch((error) => {
       tellHost("error", { message: error.message });
+      if (error instanceof SignedOut) reload();
       throw error;
     });
     unused = "";
@@ -57,5 +66,5 @@ export async function startModel() {
   nodes.discover();
   reportIdleness(client);
   await model.start(conv);
-  return { model, room: model.room(conv) };
+  return { model, room: /** @type {EmbeddedRoom} */ (model.room(conv)) };
 }

@@ -66,6 +66,9 @@ export function Message({ item, first, last, again, state, room }) {
   const erased = isErased(item);
   const files = erased || !room.model.files ? [] : filesOf(item);
   const { edited: updated = 0, streamed, reactions, replies } = item.note ?? {};
+  // A ticket shows answers without a quote, and links only to replies that it lacks; see embed/room.js.
+  const quotes = item.target > 0 && item.target !== room.thread && !again && !erased && !room.conversation.isAnswer?.(item);
+  const hasThread = replies > 0 && !room.conversation.showsReplies?.(item);
   const drafted = room.conversation.draftedThreads.includes(item.seq);
   const edited = updated > 0 && !streamed;
   const unfinished = !erased && isUnfinished(item);
@@ -151,7 +154,7 @@ export function Message({ item, first, last, again, state, room }) {
     <div class="stack"><div class="bubble" dir=${directionOf(text, (all) => room.mentions(item, all))}
       style=${edited ? { "--edited": JSON.stringify(t("messages.edited")) } : null}>
         ${!flat && author}
-        ${item.target > 0 && item.target !== room.thread && !again && !erased && html`<${Quote} seq=${item.target} room=${room} />`}
+        ${quotes && html`<${Quote} seq=${item.target} room=${room} />`}
         ${copied && html`<${Origin} item=${item} room=${room} />`}
         ${erased ? html`<p>${t("messages.deleted")}</p>`
           : html`<${poll ? Controls : Content} part="PollView" Content=${Content} item=${item} room=${room} long=${classes.tall}
@@ -164,7 +167,7 @@ export function Message({ item, first, last, again, state, room }) {
       ${(item.note?.buttons ?? buttons)?.[0] && html`<${Controls} part="MessageButtons" item=${item} room=${room} />`}
       ${shownReactions[0] && html`<ul class="reactions" aria-label=${t("messages.reactions")}>
         ${shownReactions.map((r) => reaction(r, isOwn(r.text), toggle, room, near && item))}</ul>`}
-      ${(replies > 0 || drafted) && room.openThread && html`<${Replies} item=${item} room=${room} drafted=${drafted} />`}
+      ${(hasThread || drafted) && room.openThread && html`<${Replies} item=${item} room=${room} drafted=${drafted} />`}
       ${delayed && html`<${SendDelay} item=${item} room=${room} />`}
       ${state === "failed" && html`<${SendFailure} item=${item} room=${room} />`}</div>
     ${flat && meta}

@@ -1,5 +1,7 @@
 // Who has reacted to a message. room is what all messages of a conversation share.
 import { html, useEffect, useState } from "../ui/view.js";
+import { pollOf } from "../../sdk/controls.js";
+import { sameReaction } from "../../sdk/reactions.js";
 import { whoReacted } from "../../sdk/sharing.js";
 import { foldReactions } from "../../sdk/messages/actions.js";
 import { isolated, rich, t } from "../i18n/translate.js";
@@ -29,7 +31,7 @@ export function ReactionTooltip({ item, text, n, room }) {
   return html`<span class="hinted" title=${listOf(names)} onPointerMove=${() => setWanted(true)}></span>`;
 }
 
-/** Lists them all, by emoji. at is the emoji that is shown first. */
+/** Lists them all, by emoji or by a poll's option. at is the emoji that is shown first. */
 export function ReactionsDialog({ model, room, item, at = "", onClose }) {
   const { people, client, me } = model;
   useChanges(people);
@@ -50,7 +52,9 @@ export function ReactionsDialog({ model, room, item, at = "", onClose }) {
     setBefore(undefined);
     setText(next);
   };
-  const shown = (emoji) => withEmoji(emoji, (!room.private && model.emoji?.rangesIn(emoji)) || []);
+  const poll = pollOf(item, item.note);
+  const optionOf = (emoji) => poll?.options.find(({ reaction }) => sameReaction(reaction, emoji))?.text;
+  const shown = (emoji) => optionOf(emoji) ?? withEmoji(emoji, (!room.private && model.emoji?.rangesIn(emoji)) || []);
   const tab = (reaction) => html`<button type="button" aria-pressed=${reaction.text === text} onClick=${() => choose(reaction.text)}>
     <bdi>${reaction.text ? shown(reaction.text) : t("reactions.all")}</bdi> <span class="num">${count(reaction.count)}</span></button>`;
   const nameOf = (user) => {
@@ -59,9 +63,9 @@ export function ReactionsDialog({ model, room, item, at = "", onClose }) {
   };
   const row = ({ user, text: emoji }) => html`<li key=${`${user} ${emoji}`}><button type="button" class="rowb" data-user=${user} onClick=${onClose}>
     <${Avatar} id=${user} name=${people.name(user)} size="s" />
-    <span class="grow cut">${nameOf(user)}</span><bdi class="emoji cut">${shown(emoji)}</bdi></button></li>`;
-  return html`<${InfoDialog} title=${t("messages.reactions")} onClose=${onClose}>
-    <div class="seg reacted" role="group" aria-label=${t("reactions.filter")}>${[all, ...reactions].map(tab)}</div>
+    <span class="grow cut">${nameOf(user)}</span><bdi class=${optionOf(emoji) ? "vote cut" : "emoji cut"}>${shown(emoji)}</bdi></button></li>`;
+  return html`<${InfoDialog} title=${poll ? t("controls.votesTitle") : t("messages.reactions")} onClose=${onClose}>
+    <div class=${poll ? "seg reacted votes" : "seg reacted"} role="group" aria-label=${t("reactions.filter")}>${[all, ...reactions].map(tab)}</div>
     <ul class="picks scroll" tabindex="0" aria-label=${t("reactions.people")}>${list?.who.map(row)}
       ${list?.who.length === 0 && html`<li class="soft">${list.failed ? t("reactions.failed") : t("reactions.none")}</li>`}
       ${list?.before && html`<li><button type="button" class="btn bare s" onClick=${() => setBefore(list.before)}>${t("common.showMore")}</button></li>`}

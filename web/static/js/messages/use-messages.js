@@ -55,7 +55,7 @@ export function useMessages({ model, room, log = room.log, draft, jump, openThre
   );
   const made = useRef(new WeakMap());
   const arrange = (entries, pending) => {
-    const shown = entries.filter((entry) => isMessage(entry) || isSystemMessage(entry));
+    const shown = entries.filter((entry) => isMessage(entry) || (isSystemMessage(entry) && !room.hides?.(entry)));
     return [...gather(model.privacy?.fold(shown, made.current) ?? shown, made.current), ...pending.filter((message) => thread || showsOutside(message))];
   };
   const render = (item, before, after) => {

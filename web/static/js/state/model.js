@@ -171,10 +171,15 @@ export class Model extends Observable {
     this.#stopStatus();
   }
 
+  /** The script tag's frame has its own kind of room. @param {string} id */
+  newRoom(id) {
+    return new Room(this.client, id);
+  }
+
   room(id) {
     let room = this.rooms.get(id);
     if (!room) {
-      room = new Room(this.client, id);
+      room = this.newRoom(id);
       const sending = () => [room.listed, room.failed, room.unsent.at(-1)?.time].join(); // a send changes these before the row arrives
       let before = sending();
       room.listen(() => {

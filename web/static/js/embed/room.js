@@ -1,0 +1,54 @@
+import { buttonsOf } from "../../sdk/controls.js";
+import { structureOf, threadOf } from "../../sdk/index.js";
+import { isMessage } from "../../sdk/state/entries.js";
+import { Room } from "../state/room.js";
+import { options } from "./host.js";
+
+/** @import { Entry } from "../../sdk/index.js" */
+/** @import { Noted } from "../../sdk/state/entries.js" */
+
+/**
+ * The conversation in the frame. As a ticket, it is one flat exchange between a visitor and a desk: nothing that the visitor writes stays in a
+ * thread, where no agent would look, and the desk's housekeeping is hidden.
+ */
+export class EmbeddedRoom extends Room {
+  get ticket() {
+    return options.mode ? options.mode === "support" : (this.row.kind ?? this.info?.kind) !== "channel";
+  }
+
+  /** Whether the desk has closed the ticket, as docs/guides/support-desk.md describes. */
+  get closed() {
+    return this.ticket && this.info?.data?.status === "closed";
+  }
+
+  /** In a ticket, replies are never thread-only. */
+  get threaded() {
+    return !this.ticket && super.threaded;
+  }
+
+  /** Returns whether a visitor has no use for a system message. Only the arrival of an agent concerns them. @param {Entry} entry */
+  hides({ type }) {
+    return this.ticket && type !== "member_added";
+  }
+
+  /** Returns whether the timeline already shows all replies to a message. @param {Noted} root */
+  showsReplies({ seq, note }) {
+    return this.ticket && this.log.entries.filter((entry) => threadOf(entry) === seq && !entry.note?.erased).length >= (note?.replies ?? 0);
+  }
+
+  /** Returns whether a reply needs no quote, because it is the visitor's answer to a button. @param {Entry & {click?: string}} reply */
+  isAnswer(reply) {
+    return this.ticket && !!(reply.click ?? structureOf(reply).click);
+  }
+
+  /**
+   * Returns whether a message's buttons are used up: the visitor has pressed one since the last edit, or has written on and got newer ones.
+   * @param {Noted} offer
+   */
+  isSettled({ seq, sender, note }) {
+    const later = this.ticket ? this.log.entries.filter((entry) => entry.seq > Math.max(seq, note?.edit ?? 0) && isMessage(entry)) : [];
+    const own = later.filter((entry) => entry.sender === this.me);
+    const replaced = own.length > 0 && later.some((entry) => entry.sender === sender && buttonsOf(entry, entry.note).length > 0);
+    return replaced || own.some((entry) => entry.target === seq && this.isAnswer(entry));
+  }
+}
