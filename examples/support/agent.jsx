@@ -15,7 +15,7 @@ function TicketHeader(props) {
   const name = useName(colleague);
   const [failure, setFailure] = useState("");
   const handOver = async () => {
-    await chat.members(conv, [{ user: colleague, role: "owner" }]);
+    await chat.members(conv, [{ user: colleague, role: "owner" }], { unread: true });
     await chat.members(conv, [{ user, role: "none" }]);
   };
   const close = () => chat.alter(conv, { data: { status: "closed" } });
@@ -35,7 +35,7 @@ function TicketHeader(props) {
 createRoot(document.querySelector("main")).render(
   <ChatProvider url="http://127.0.0.1:7400" user={user} token={fetchToken}>
     <h1 className="chatnode-hidden">Tickets</h1>
-    <ChatConfig components={{ Header: TicketHeader }} features={{ newConversation: false }}>
+    <ChatConfig components={{ Header: TicketHeader }} features={{ newConversation: false, threads: false }}>
       <Chat filter={{ data: { status: "open" } }} />
     </ChatConfig>
   </ChatProvider>,

@@ -1,5 +1,5 @@
 """A shop's support desk: it serves the page, issues tokens, and runs an assistant with scripted answers."""
-import base64, hashlib, hmac, http.client, http.server, itertools, json, os, pathlib, secrets, threading, time, urllib.error, urllib.request, uuid
+import base64, hashlib, hmac, http.client, http.server, itertools, json, os, pathlib, random, secrets, threading, time, urllib.error, urllib.request, uuid
 from typing import Any
 from urllib.parse import parse_qs, quote, unquote, urlsplit
 
@@ -7,6 +7,7 @@ NODES = os.environ.get("NODES", "http://127.0.0.1:7400").split(",")
 SECRET = os.environ["CHATNODE_AUTH_SECRET"].encode()
 HERE = pathlib.Path(__file__).parent
 ANSWERS = {"parcel": "Parcels leave us within two working days. You get a tracking link by email.", "/hours": "We answer from 9:00 to 17:00 on weekdays."}
+OFFER = [{"label": "Talk to a person", "value": "person"}]
 
 def token(user: str, **claims: Any) -> str:
     def encode(data: bytes) -> str:
@@ -18,7 +19,8 @@ def call(user: str, method: str, path: str, body: Any = None, key: str = "") -> 
     """Sends a request as a user, and tries the nodes until one answers. All requests with the same key take effect once."""
     once = uuid.uuid5(uuid.NAMESPACE_URL, key) if key else uuid.uuid4()
     for node in itertools.cycle(NODES):
-        headers = {"Authorization": "Bearer " + token(user, scope="admin:app" if user == "shop" else ""), "Idempotency-Key": str(once)}
+        scope = "admin:app" if user in ("shop", "assistant") else ""  # no rate limit applies to the application's role
+        headers = {"Authorization": "Bearer " + token(user, scope=scope), "Idempotency-Key": str(once)}
         request = urllib.request.Request(f"{node}/v1{path}", body and json.dumps(body).encode(), headers, method=method)
         try:
             with urllib.request.urlopen(request, timeout=40) as response:
@@ -30,25 +32,34 @@ def call(user: str, method: str, path: str, body: Any = None, key: str = "") -> 
             pass  # that node is down
         time.sleep(0.25)
 
+def answer(question: str) -> str:
+    """Stands in for a language model, which words each attempt differently."""
+    fact = next((text for topic, text in ANSWERS.items() if topic in question.lower()), "I cannot help with that yet.")
+    return f"{random.choice(['Thanks for asking.', 'Good question.', 'Let me see.'])} {fact}"
+
+def stream(ticket: str, question: str, key: str) -> None:
+    """Streams an answer. Only the empty message has a key, because the updates differ if a crash makes the assistant begin again."""
+    seq = call("assistant", "POST", f"{ticket}/messages", {"more": True}, key)["seq"]
+    if not call("assistant", "GET", f"{ticket}/messages?after={seq - 1}&limit=1&current=true")["messages"][0].get("more"):
+        return  # an earlier attempt has finished it
+    call("assistant", "POST", f"{ticket}/typing")
+    words = answer(question).split()
+    for count in range(3, len(words), 3):
+        time.sleep(0.3)  # a language model would take its time here
+        call("assistant", "PATCH", f"{ticket}/messages/{seq}", {"text": " ".join(words[:count]), "more": True})
+    call("assistant", "PATCH", f"{ticket}/messages/{seq}", {"text": " ".join(words), "buttons": OFFER})
+
 def assist(message: dict[str, Any]) -> None:
     """Handles a visitor's message. Its requests have keys, so handling it again after a crash repeats nothing."""
     ticket, key = f"/conversations/{message['conv']}", f"{message['conv']}/{message['seq']}/{message['time']}"
     status = call("shop", "GET", ticket).get("data", {}).get("status")
     if status == "assistant" and message.get("click") == "person":
-        offer = call("shop", "GET", f"{ticket}/messages?after={message['target'] - 1}&limit=1&current=true")["messages"][0]
-        call("assistant", "PATCH", f"{ticket}/messages/{offer['seq']}", {"text": offer["text"], "buttons": []}, key + "/buttons")
         call("assistant", "POST", f"{ticket}/messages", {"text": "A colleague will answer here."}, key)
-        call("shop", "POST", f"{ticket}/members", {"changes": [{"user": "sam", "role": "owner"}]}, key + "/add")
+        call("shop", "POST", f"{ticket}/members", {"changes": [{"user": "sam", "role": "owner"}], "unread": True}, key + "/add")
         call("shop", "POST", f"{ticket}/members", {"changes": [{"user": "assistant", "role": "none"}]}, key + "/leave")
         call("shop", "PATCH", ticket, {"data": {"status": "open"}}, key + "/open")
     elif status == "assistant" and not message.get("click"):
-        call("assistant", "POST", f"{ticket}/typing")
-        words = next((answer for topic, answer in ANSWERS.items() if topic in message["text"].lower()), "I cannot help with that yet.").split()
-        reply = f"{ticket}/messages/" + str(call("assistant", "POST", f"{ticket}/messages", {"more": True}, key)["seq"])
-        for count in range(3, len(words), 3):
-            time.sleep(0.3)  # a language model would take its time here
-            call("assistant", "PATCH", reply, {"text": " ".join(words[:count]), "more": True}, f"{key}/{count}")
-        call("assistant", "PATCH", reply, {"text": " ".join(words), "buttons": [{"label": "Talk to a person", "value": "person"}]}, key + "/end")
+        stream(ticket, message["text"], key)
     elif status == "closed":
         later = call("shop", "GET", f"{ticket}/entries?after={message['seq']}")["entries"]
         if not any(entry.get("target") == 1 for entry in later):  # closing edits entry 1, so the message is newer than that
@@ -72,7 +83,7 @@ def visit(secret: str, name: str) -> dict[str, str]:
     if not call(user, "GET", f"/feed?convs={user}")["rows"]:
         members = [{"user": member, "role": "writer"} for member in (user, "assistant")]
         call("shop", "POST", "/conversations", {"conv": user, "kind": "group", "policy": "all", "members": members, "data": {"status": "assistant"}})
-    return {"conv": user, "token": token(user, chatnode_can={"confined": ["read", "send"]})}
+    return {"conv": user, "token": token(user, chatnode_can={"confined": ["read", "send", "email"]})}
 
 class Shop(http.server.BaseHTTPRequestHandler):
     def respond(self, body: str, cookie: str = "") -> None:

@@ -124,6 +124,8 @@ var otherFields = map[string]string{
 		POST email/link: token
 		POST email/reset: locale
 		POST email/verification: locale password
+		POST email/visitor: token
+		POST conversations/{conv}/email: locale page
 		POST invitation: join
 		POST conversations/{conv}/accept: code
 		POST conversations/{conv}/invitations: code

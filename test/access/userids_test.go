@@ -31,6 +31,7 @@ var otherStrings = map[string]string{
 		frame reactions before, frame search before, GET scheduled ?after,
 		GET admin/import ?after, GET emoji ?names, GET files/{conv}/{file} ?name, GET files/{conv}/{file}/preview ?name,
 		POST email/verification to, POST email/reset to, POST email/invitation to, POST admin/email/test to, POST admin/invitations/email to,
+		POST conversations/{conv}/email to,
 		POST admin/transfer to, POST admin/scim/map group, POST admin/scim/unmap group, POST /hooks/{conv}/{secret} username,
 		GET channels ?q, GET admin/channels ?q, GET admin/scim/groups ?q`,
 	"text that is matched against names":                       `GET people ?q, GET conversations/{conv}/members ?q`,

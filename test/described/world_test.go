@@ -53,6 +53,7 @@ func (w *world) config(id string) node.Config {
 		w.smtp = emailtest.Start(w, emailtest.Options{})
 	}
 	cfg.Email = w.smtp.Config()
+	cfg.Email.NoticeDelay = node.Default().Email.NoticeDelay
 	return cfg
 }
 

@@ -49,6 +49,8 @@ export interface Message {
     buttons?: Button[];
     /** The value of a button of the message `target`. `clickButton` sets this. */
     click?: string;
+    /** Shows a click in the conversation too, as an ordinary reply. Requires the server feature `inline_clicks`. */
+    inline?: boolean;
     /** Makes the message a poll, with `text` as its question. Requires the server feature `polls`, and is not available in private conversations. */
     poll?: NewPoll;
     /**

@@ -7,7 +7,7 @@ const unackedMax = 32; // the server's limit per conversation
 const waitingMax = 10_000;
 const optionalFields = [
     "conv", "to", "content_type", "after", "only", "everyone", "forward", "preview", "data", "more", "target", "mentions", "attachments", "files",
-    "buttons", "click", "poll", "keep_unread",
+    "buttons", "click", "inline", "poll", "keep_unread",
 ];
 const storageWithin = 5000; // ms; a storage that hangs must not block sending
 export const prefix = "outbox/";

@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -29,6 +30,12 @@ func copySupportExample(t *testing.T) (dir, commands string) {
 	for _, name := range []string{".npmrc", "package.json", "app.py", "index.html", "agent.html", "agent.jsx"} {
 		files["examples/support/"+name] = readText(t, filepath.Join(example, name))
 	}
+	// Every attempt of this assistant is certain to differ, which the example's own choice of words is not.
+	const app, wording = "examples/support/app.py", `return f"{random.choice(`
+	if !strings.Contains(files[app], wording) {
+		t.Fatalf("%s no longer contains %s", app, wording)
+	}
+	files[app] = strings.Replace(files[app], wording, `return f"[{secrets.token_hex(4)}] {random.choice(`, 1)
 	for name, content := range files {
 		noError(t, os.MkdirAll(filepath.Dir(filepath.Join(dir, name)), 0o700))
 		noError(t, os.WriteFile(filepath.Join(dir, name), []byte(content), 0o600))
@@ -60,7 +67,8 @@ func startShop(t *testing.T, dir, commands string, env []string) (kill func()) {
 	return nil
 }
 
-// TestSupportExample follows the example's README, and kills the leader and the assistant in the middle of an answer.
+// TestSupportExample follows the example's README, and kills the leader and the assistant in the middle of an answer. The visitor and
+// the agents use only the keyboard.
 func TestSupportExample(t *testing.T) {
 	require.Extended(t)
 	t.Parallel()
@@ -70,7 +78,7 @@ func TestSupportExample(t *testing.T) {
 	browser := fullChromium(t)
 	_, port, _ := net.SplitHostPort(clustertest.Addr(t))
 	site := "http://localhost:" + port
-	c := clustertest.Start(t, clustertest.Config{Nodes: 3, Groups: 1, Args: []string{"--origins", site}})
+	c := clustertest.Start(t, clustertest.Config{Nodes: 3, Groups: 1, Args: []string{"--origins", site, "--limits-guest-writes", "5"}})
 	leader, bin := c.Leader(t, 1), t.TempDir()
 	nodes := []string{leader.URL()} // the first one also serves the chat
 	for _, n := range slices.DeleteFunc(slices.Clone(c.Nodes), func(n *clustertest.Node) bool { return n == leader }) {
@@ -88,6 +96,7 @@ func TestSupportExample(t *testing.T) {
 	ann := page.openChat()
 	call[bool](ann, "write", "Where is my parcel?")
 	call[string](ann, "says", ".msg .name", "Bot")
+	call[string](ann, "says", ".msg", "] ")
 	leader.Kill(t)
 	killShop()
 	call[bool](ann, "write", "/hours")
@@ -96,33 +105,39 @@ func TestSupportExample(t *testing.T) {
 	call[string](ann, "says", ".msg:has(.choices)", "on weekdays.")
 	leader.Start(t)
 	page.shot("script-tag")
-	call[bool](ann, "press", ".msg:last-of-type .choices button", "Talk to a person")
+	ann.tabTo(".choices button:not([aria-disabled])", true)
+	call[bool](ann, "key", "", "Enter")
 	call[string](ann, "says", ".system", "added Sam")
-	call[bool](ann, "write", "Thank you") // so that everything before it has been read
+	call[bool](ann, "write", "Thank you")
 	call[string](ann, "says", ".mine[data-seq]", "Thank you")
-	call[bool](ann, "press", ".brand button", "")
+	page.waitsFor("chatnode.state().unread === 0")
+	call[bool](ann, "key", "", "Escape")
 
 	agent := func(user, text, button string) {
 		p := open(browser, t, site+"/agent?user="+user, laptop())
-		call[bool](p, "press", ".chatnode-item", "Ann")
+		call[string](p, "says", ".chatnode-item:has(.chatnode-badge)", "Ann")
+		p.tabTo(".chatnode-item", false)
+		call[bool](p, "key", "", "Enter")
 		call[string](p, "says", ".chatnode-message", "Where is my parcel?")
-		call[bool](p, "fill", "textarea", text)
-		call[bool](p, "press", ".chatnode-send", "")
-		call[string](p, "says", "[data-own]", "Reply")
+		p.tabTo("textarea", false)
+		run[any](p, fmt.Sprintf("driver.type(%q)", text))
+		call[bool](p, "key", "", "Enter")
+		call[string](p, "says", "[data-own][data-state=sent]", text)
 		p.shot("support-desk " + user)
 		accessible(p)
-		call[bool](p, "press", "button", button)
+		p.tabTo(button, true)
+		call[bool](p, "key", "", "Enter")
 		call[bool](p, "gone", ".chatnode-item")
 		p.close()
 	}
-	agent("sam", "Hello Ann, Kim will look for it.", "Hand to Kim")
-	agent("kim", "It arrives tomorrow.", "Close ticket")
+	agent("sam", "Hello Ann, Kim will look for it.", ".chatnode-buttons button:first-of-type")
+	agent("kim", "It arrives tomorrow.", ".chatnode-buttons button:last-of-type")
 	page.reload()
 	page.launcherSays("Open chat, 2 unread")
 	ann = page.openChat()
 	call[string](ann, "says", ".msg", "It arrives tomorrow.")
 	call[bool](ann, "write", "One more question")
-	call[string](open(browser, t, site+"/agent?user=kim", laptop()), "says", ".chatnode-item", "One more question") // the ticket has reopened
+	call[string](open(browser, t, site+"/agent?user=kim", laptop()), "says", ".chatnode-item:has(.chatnode-badge)", "One more question") // the ticket has reopened
 
 	conv := run[string](page, `fetch("/visit", { method: "POST" }).then((response) => response.json()).then(({ conv }) => conv)`)
 	want := []string{
@@ -137,7 +152,22 @@ func TestSupportExample(t *testing.T) {
 	}
 }
 
-// ticketTexts returns the current texts of a visitor's conversation, sorted.
+// tabTo presses Tab, or Shift+Tab, until an element that matches the selector has the focus.
+func (p *person) tabTo(selector string, backward bool) {
+	p.t.Helper()
+	for range 40 {
+		if run[bool](p, fmt.Sprintf("document.activeElement.matches(%q)", selector)) {
+			return
+		}
+		call[bool](p, "key", "", "Tab", map[string]bool{"shiftKey": backward})
+	}
+	p.t.Fatalf("the keyboard does not reach %s", selector)
+}
+
+// opening matches the words with which the assistant begins an answer.
+var opening = regexp.MustCompile(`^\[\w+\] [^.]+\. `)
+
+// ticketTexts returns the current texts of a visitor's conversation, sorted and without the assistant's openings.
 func ticketTexts(t *testing.T, c *clustertest.Cluster, conv string) (texts []string) {
 	t.Helper()
 	body, err := c.Get(fmt.Sprintf("%s/v1/conversations/%s/entries?after=0&current=true", c.Nodes[0].URL(), conv), c.Token(t, conv))
@@ -145,7 +175,7 @@ func ticketTexts(t *testing.T, c *clustertest.Cluster, conv string) (texts []str
 	var page struct{ Messages []struct{ Text string } }
 	noError(t, json.Unmarshal(body, &page))
 	for _, message := range page.Messages {
-		texts = append(texts, message.Text)
+		texts = append(texts, opening.ReplaceAllString(message.Text, ""))
 	}
 	slices.Sort(texts)
 	return texts

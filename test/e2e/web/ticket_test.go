@@ -128,7 +128,7 @@ func TestTicket(t *testing.T) {
 	_, err = s.dan.Alter(t.Context(), "ticket", client.Changes{Data: `{"status":"closed"}`})
 	noError(t, err)
 	call[string](amy, "says", ".ticket-notice", "has been closed")
-	call[bool](amy, "gone", ".system")
+	call[bool](amy, "gone", ".system, .choices button:not([aria-disabled])")
 	accessibleFrame(amy)
 	page.shot("ticket closed")
 }

@@ -1,5 +1,5 @@
 /** Something that a restricted token can allow. See docs/guides/authentication.md. */
-export type Permission = "read" | "send" | "manage" | "direct" | "profile" | "push";
+export type Permission = "read" | "send" | "manage" | "direct" | "profile" | "push" | "email";
 /** The options of `Backend.token`. */
 export interface TokenOptions {
     /** The token's lifetime in seconds. The default is one hour. */

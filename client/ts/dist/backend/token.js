@@ -2,7 +2,7 @@ import { base64url } from "../base64url.js";
 import { ChatError } from "../errors.js";
 const secretBytesMin = 32;
 const userID = /^[!$&-+.0-9:;<=>@A-Z[\]^_`a-z{|}-]{1,120}$/;
-const permissions = ["read", "send", "manage", "direct", "profile", "push"];
+const permissions = ["read", "send", "manage", "direct", "profile", "push", "email"];
 const utf8 = (text) => new TextEncoder().encode(text);
 /** Signs JSON Web Tokens with the cluster's auth secret. */
 export class Signer {

@@ -1,5 +1,6 @@
 import { isPrivate, structureOf } from "../message.js";
 import { countReaction, sameReaction } from "../reactions.js";
+import { requireConnection } from "./connected.js";
 /** Returns whether the author of a message may change its text. A forward, a poll and a click must stay as they were sent. */
 export function isEditable(entry) {
     const { forward, poll, click } = structureOf(entry);
@@ -28,6 +29,7 @@ export const foldReactions = (reactions) => reactions.reduce((all, { text, count
 export const hasReaction = (reactions, emoji) => reactions.some((one) => sameReaction(one, emoji));
 /** Adds a reaction, or removes it if it is among the user's `own` ones. */
 export async function toggleReaction(client, { conv, seq, amend }, own, emoji) {
+    await requireConnection(client);
     const remove = hasReaction(own, emoji);
     const { features } = client.welcome ?? (await client.ready());
     // A former member of an encrypted conversation can remove only their latest reaction.

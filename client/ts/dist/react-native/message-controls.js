@@ -13,7 +13,7 @@ import { useColors } from "./theme.js";
 export function MessageButtons({ conv, message }) {
     const format = useFormat();
     const colors = useColors();
-    const { click, clicked } = useControls(conv, message);
+    const { click, clicked, sending } = useControls(conv, message);
     if (!click)
         return null;
     return (_jsxs(_Fragment, { children: [_jsx(View, { style: layout.wrap, children: message.buttons?.map((button) => {
@@ -21,7 +21,7 @@ export function MessageButtons({ conv, message }) {
                     const color = primary ? "onAccent" : button.style === "danger" ? "danger" : "text";
                     const style = [layout.row, styles.choice, { backgroundColor: primary ? colors.accent : colors.background, borderColor: colors.border }];
                     return (_jsxs(Touchable, { "aria-label": button.label, style: style, onPress: () => click(button), children: [button.value === clicked && _jsx(Icon, { icon: "check", color: colors[color] }), _jsx(Label, { bold: true, color: color, style: styles.shrinks, children: button.label })] }, button.value));
-                }) }), _jsx(Label, { size: "small", color: "muted", children: format.text("choiceIsPublic") })] }));
+                }) }), _jsx(Label, { size: "small", color: "muted", children: format.text(sending ? "sending" : "choiceIsPublic") })] }));
 }
 /** The options of a poll, with their votes. */
 export function PollOptions({ conv, message }) {

@@ -1,17 +1,32 @@
 "use client";
 import { jsx as _jsx, jsxs as _jsxs } from "react/jsx-runtime";
-import { useState } from "react";
+import { useLayoutEffect, useRef, useState } from "react";
 import { pollOptionLengthMax, totalVotes } from "../messages/controls.js";
 import { FormDialog } from "./form-dialog.js";
 import { Icon } from "./icon-button.js";
 import { useFormat } from "./settings.js";
 import { useControls, usePollForm } from "./use-controls.js";
+/** A button that another user's action can remove. If it has the focus then, its message takes it. */
+function TransientButton(props) {
+    const ref = useRef(null);
+    useLayoutEffect(() => {
+        const button = ref.current;
+        return () => {
+            const message = button.closest(".chatnode-message");
+            if (!message || document.activeElement !== button)
+                return;
+            message.tabIndex = -1;
+            message.focus({ preventScroll: true });
+        };
+    }, []);
+    return _jsx("button", { ref: ref, type: "button", ...props });
+}
 export function MessageButtons({ conv, message }) {
     const format = useFormat();
-    const { click, clicked } = useControls(conv, message);
+    const { click, clicked, sending } = useControls(conv, message);
     if (!click)
         return null;
-    return (_jsxs("div", { className: "chatnode-choices", children: [message.buttons?.map((button) => (_jsxs("button", { type: "button", className: "chatnode-button", onClick: () => click(button), "data-primary": button.style === "primary" || undefined, "data-danger": button.style === "danger" || undefined, children: [button.value === clicked && _jsx(Icon, { icon: "check", label: format.text("sent") }), _jsx("bdi", { children: button.label })] }, button.value))), _jsx("small", { className: "chatnode-aside", children: format.text("choiceIsPublic") })] }));
+    return (_jsxs("div", { className: "chatnode-choices", children: [message.buttons?.map((button) => (_jsxs(TransientButton, { className: "chatnode-button", onClick: () => click(button), "data-primary": button.style === "primary" || undefined, "data-danger": button.style === "danger" || undefined, children: [button.value === clicked && _jsx(Icon, { icon: "check", label: format.text("sent") }), _jsx("bdi", { children: button.label })] }, button.value))), _jsx("small", { className: "chatnode-aside", children: format.text(sending ? "sending" : "choiceIsPublic") })] }));
 }
 export function PollOptions({ conv, message }) {
     const format = useFormat();
@@ -21,7 +36,7 @@ export function PollOptions({ conv, message }) {
         return null;
     const total = totalVotes(poll);
     const state = format.text(poll.closed ? "pollClosed" : poll.multiple ? "pollChooseAny" : "pollChooseOne");
-    return (_jsxs("div", { className: "chatnode-options", role: "group", "aria-label": poll.question, "data-multiple": poll.multiple || undefined, children: [poll.options.map((option) => (_jsxs("button", { type: "button", className: "chatnode-option", "aria-pressed": option.own, "aria-disabled": !vote, onClick: () => vote?.(option), style: { "--chatnode-share": `${(100 * option.votes) / (total || 1)}%` }, children: [_jsx("bdi", { children: option.text }), " ", _jsx("span", { role: "img", "aria-label": format.text("pollVotes", { count: option.votes }), children: format.number(option.votes) })] }, option.reaction))), _jsxs("small", { className: "chatnode-aside", children: [state, " \u00B7 ", format.text("pollVotes", { count: total }), " \u00B7 ", format.text("pollNotAnonymous")] }), close && _jsx("button", { type: "button", className: "chatnode-link", onClick: () => setClosing(() => close), children: format.text("closePoll") }), error && _jsx("p", { className: "chatnode-error", role: "alert", children: format.error(error) }), closing && (_jsx(FormDialog, { title: format.text("closePoll"), action: format.text("closePoll"), request: closing, onClose: () => setClosing(undefined), children: _jsx("p", { className: "chatnode-reset", children: format.text("closePollWarning") }) }))] }));
+    return (_jsxs("div", { className: "chatnode-options", role: "group", "aria-label": poll.question, "data-multiple": poll.multiple || undefined, children: [poll.options.map((option) => (_jsxs("button", { type: "button", className: "chatnode-option", "aria-pressed": option.own, "aria-disabled": !vote, onClick: () => vote?.(option), style: { "--chatnode-share": `${(100 * option.votes) / (total || 1)}%` }, children: [_jsx("bdi", { children: option.text }), " ", _jsx("span", { role: "img", "aria-label": format.text("pollVotes", { count: option.votes }), children: format.number(option.votes) })] }, option.reaction))), _jsxs("small", { className: "chatnode-aside", children: [state, " \u00B7 ", format.text("pollVotes", { count: total }), " \u00B7 ", format.text("pollNotAnonymous")] }), close && _jsx(TransientButton, { className: "chatnode-link", onClick: () => setClosing(() => close), children: format.text("closePoll") }), error && _jsx("p", { className: "chatnode-error", role: "alert", children: format.error(error) }), closing && (_jsx(FormDialog, { title: format.text("closePoll"), action: format.text("closePoll"), request: closing, onClose: () => setClosing(undefined), children: _jsx("p", { className: "chatnode-reset", children: format.text("closePollWarning") }) }))] }));
 }
 export function NewPoll({ conv, root, onClose }) {
     const format = useFormat();

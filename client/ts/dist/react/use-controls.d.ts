@@ -10,8 +10,10 @@ export interface ControlsProps {
 /** What the user can do with the buttons or the poll of a message. Each function is set only if the user may call it. */
 export interface Controls {
     click?(this: void, button: Button): void;
-    /** The value of the button that the user has last clicked here. */
+    /** The value of the button that the user has last clicked. */
     clicked?: string;
+    /** The value of the button whose click is still in the outbox. */
+    sending?: string;
     /** The message's poll, including the user's votes that the server has not confirmed yet. */
     poll?: Poll;
     /** Votes for an option of `poll`, or withdraws the vote. */

@@ -1,7 +1,7 @@
 "use client";
-import { useEffect, useRef, useState } from "react";
+import { useCallback, useEffect, useRef, useState, useSyncExternalStore } from "react";
 import { closePoll } from "../controls.js";
-import { optionFields, pollMessage, pressButton, toggleVote } from "../messages/controls.js";
+import { mayClosePoll, optionFields, pollMessage, pressButton, readOwnClick, toggleVote, unsentClick } from "../messages/controls.js";
 import { destinationOf } from "../names.js";
 import { useChat } from "./provider.js";
 import { usePermissions } from "./use-permissions.js";
@@ -9,15 +9,30 @@ import { usePermissions } from "./use-permissions.js";
 export function useControls(conv, message) {
     const chat = useChat();
     const may = usePermissions(conv);
-    const [clicked, setClicked] = useState();
+    const { click, clicked, sending } = useClicks(conv, message);
     const { poll, vote, error } = useVotes(conv, message);
     const open = may.react && !!poll && !poll.closed;
     return {
-        poll, clicked, error,
-        click: may.reply ? (button) => void pressButton(chat, conv, message.seq, button).then((stored) => stored && setClicked(button.value)) : undefined,
+        poll, clicked, sending, error,
+        click: may.reply ? click : undefined,
         vote: open ? vote : undefined,
-        close: open && message.sender === chat.user ? () => closePoll(chat, conv, message.seq) : undefined,
+        close: open && mayClosePoll(chat, message.sender, may.deleteOthers) ? () => closePoll(chat, conv, message.seq) : undefined,
     };
+}
+function useClicks(conv, { seq, buttons, replies }) {
+    const chat = useChat();
+    const [clicked, setClicked] = useState();
+    const subscribe = useCallback((changed) => chat.on("outbox", changed), [chat]);
+    const sending = useSyncExternalStore(subscribe, () => unsentClick(chat, conv, seq), () => undefined);
+    const mayHaveClicked = !!buttons && replies > 0 && !sending;
+    useEffect(() => {
+        let current = true;
+        if (mayHaveClicked)
+            readOwnClick(chat, conv, seq).then((value) => current && value && setClicked(value), () => { }); // the buttons work without the mark
+        return () => void (current = false);
+    }, [chat, conv, seq, mayHaveClicked]);
+    const click = (button) => void pressButton(chat, conv, seq, button).then((stored) => stored && setClicked(button.value));
+    return { click, clicked, sending };
 }
 /** Shows votes at once, and sends them in order. */
 function useVotes(conv, message) {

@@ -64,6 +64,8 @@ export declare class MessageLog extends Observable {
     append(entries: Entry[]): void;
     /** Adds a message that the server has skipped. */
     insert(message: Entry): void;
+    /** Reads a loaded message again, because the server has skipped changes to it. `read` returns a page that has the message. */
+    reread(seq: number, read: () => Promise<NotedPage>): Promise<void>;
     /** Applies a change for which no entry will arrive. */
     amend(change: Entry): void;
     /** Returns the number of messages after a read position, without those that are known to be deleted or the user's own. */

@@ -120,6 +120,17 @@ export class MessageLog extends Observable {
         this.newest.entries.splice(indexOf(this.newest.entries, message.seq), 0, message);
         this.#notify();
     }
+    /** Reads a loaded message again, because the server has skipped changes to it. `read` returns a page that has the message. */
+    async reread(seq, read) {
+        await this.#load(read(), (_, [fresh]) => {
+            for (const { entries } of this.#runs) {
+                const at = indexOf(entries, seq);
+                if (fresh?.seq === seq && entries[at]?.seq === seq)
+                    entries[at] = fresh;
+            }
+        });
+        this.#notify();
+    }
     /** Applies a change for which no entry will arrive. */
     amend(change) {
         this.#apply(change);

@@ -1,4 +1,3 @@
-import { buttonsOf } from "../../sdk/controls.js";
 import { structureOf, threadOf } from "../../sdk/index.js";
 import { isMessage } from "../../sdk/state/entries.js";
 import { Room } from "../state/room.js";
@@ -46,9 +45,10 @@ export class EmbeddedRoom extends Room {
    * @param {Noted} offer
    */
   isSettled({ seq, sender, note }) {
-    const later = this.ticket ? this.log.entries.filter((entry) => entry.seq > Math.max(seq, note?.edit ?? 0) && isMessage(entry)) : [];
+    const later = this.ticket ? this.log.entries.filter((entry) => entry.seq > seq && isMessage(entry)) : [];
     const own = later.filter((entry) => entry.sender === this.me);
-    const replaced = own.length > 0 && later.some((entry) => entry.sender === sender && buttonsOf(entry, entry.note).length > 0);
-    return replaced || own.some((entry) => entry.target === seq && this.isAnswer(entry));
+    const pressed = own.some((entry) => entry.target === seq && entry.seq > (note?.edit ?? 0) && this.isAnswer(entry));
+    const offers = (/** @type {Noted} */ entry) => entry.sender === sender && !!(entry.note?.buttons ?? structureOf(entry).buttons);
+    return pressed || (own.length > 0 && later.some(offers));
   }
 }

@@ -29,7 +29,7 @@ export async function checkVisitors({ visit, openTickets, cleanUp }, backend) {
   await assert.rejects(openTickets(cursor, async () => assert.equal((await tickets(isOpen)).length, 0, "opened")), /opened/);
   assert.deepEqual(await tickets(isOpen), [[amy.conv, isOpen.data]]); // ben has not written
   const { rows } = await backend.users.conversations("sam", { filter: isOpen });
-  assert.deepEqual(rows.map(({ conv, title }) => [conv, title]), [[amy.conv, undefined]]);
+  assert.deepEqual(rows.map(({ conv, title, unread }) => [conv, title, unread]), [[amy.conv, undefined, 1]]);
   assert.match((await backend.users.profile(amy.conv)).name, /^Visitor \w{4}$/);
   const returned = await arrive({ cookie: `theme=dark; ${amy.cookie}` });
   for (const reader of [returned, { token: await backend.token("sam") }]) {
