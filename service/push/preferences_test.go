@@ -125,6 +125,44 @@ func TestNoticesOfThreads(t *testing.T) {
 	})
 }
 
+// TestAddedMemberIsNotified: ann asks long before bob and cy are added, and only bob starts with her question unread.
+func TestAddedMemberIsNotified(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestCluster(t)
+		ticket := fsmtest.Group("ticket", "ann", w.id())
+		ticket.Policy = chat.AllHistory
+		w.must("ticket", ticket)
+		w.subscribe("bob", "phone")
+		w.subscribe("cy", "phone")
+		w.write("ticket", "ann", conv.Append{})
+
+		for _, u := range []chat.UserID{"bob", "cy"} {
+			add := fsmtest.Change("ticket", "ann", w.id(), chat.Writer, u)
+			add.Unread = u == "bob"
+			w.must("ticket", add)
+		}
+		w.wait(time.Minute)
+		w.heard(map[string][]chat.Seq{"bob ticket": {2}})
+	})
+}
+
+// TestOwnMessagesHideNoMention: bob is mentioned, and writes with @all before the notice leaves, without reading.
+func TestOwnMessagesHideNoMention(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestCluster(t)
+		w.create("tea", "ann", "bob")
+		w.subscribe("bob", "phone")
+		w.choose("tea", "bob", chat.NotifyMentions)
+		w.must("tea", conv.Append{Conv: "tea", Sender: "ann", Device: "phone", ClientID: w.id(), Text: "first", Mentions: []chat.UserID{"bob"}})
+		for range 2 {
+			w.write("tea", "bob", conv.Append{Everyone: chat.EveryoneAll, KeepUnread: true})
+		}
+		w.heard(map[string][]chat.Seq{"bob tea": {2}})
+	})
+}
+
 // TestReadThreadMentionHidesNoOther: bob is mentioned in a channel and then in a thread, and reads only the thread before the notice leaves.
 func TestReadThreadMentionHidesNoOther(t *testing.T) {
 	t.Parallel()

@@ -8,6 +8,8 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
+	"github.com/chatnode/chatnode/service/writes"
+	"github.com/chatnode/chatnode/wire"
 )
 
 // Nodes of the first release may be in a cluster of level 1: what they cannot read is
@@ -105,6 +107,18 @@ func TestMemberPermissionsNeedLevel6(t *testing.T) {
 	for _, fields := range requests {
 		if code, message := ask(fields); code != chat.OK {
 			t.Errorf("%s at level 6 got %v: %s", fields, code, message)
+		}
+	}
+}
+
+// A node below level 9 could not decode these options, and ignoring them would read messages that the caller wants to keep.
+func TestKeepingUnreadNeedsLevel9(t *testing.T) {
+	for _, req := range []wire.Request{&wire.SendRequest{KeepUnread: true}, &wire.MembersRequest{Unread: true}} {
+		if err := writes.CheckLevel(fsm.Level8, req); err == nil || !strings.Contains(err.Error(), "unread") {
+			t.Errorf("%+v at level 8: %v, want an error that names the option", req, err)
+		}
+		if err := writes.CheckLevel(fsm.Level9, req); err != nil {
+			t.Errorf("%+v at level 9: %v", req, err)
 		}
 	}
 }

@@ -75,8 +75,9 @@ for (const thread of [false, true]) {
     await timeline.until(() => timeline.row.head === 11 && timeline.log.high === 11);
     assert.deepEqual(show({ rows: [...rows, 11], visible: [10, 11], atEnd: true }, 8), { read: 3, skipped: true });
     if (thread) assert.equal(timeline.row.answer, 10, "the server has read nothing either");
-    else await timeline.until(() => timeline.row.read_no === 2); // the server has the mark for entry 3, and no later one
-    assert.equal(timeline.reads.count, 7, "the own message is not counted");
+    assert.equal(timeline.reads.count, 7, "the own message is not counted, even before the server has the mark for entry 3");
+    if (!thread) await timeline.until(() => timeline.row.read_no === 2);
+    assert.equal(timeline.reads.count, 7);
   });
 
   test(`a streamed message in a ${place} is read only after its end has been on the screen`, async (t) => {
