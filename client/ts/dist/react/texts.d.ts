@@ -294,6 +294,7 @@ export declare const defaultTexts: {
     offline?: string | undefined;
     temporarilyReadOnly?: string | undefined;
     incomplete?: string | undefined;
+    repliesMissing?: string | undefined;
     loadFailed?: string | undefined;
     formsOfYou?: string | undefined;
     savedMessages?: string | undefined;

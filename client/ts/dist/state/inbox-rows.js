@@ -52,7 +52,8 @@ export class InboxRows {
     /** Shows a read position before the server has it, also after a restart. `counted` messages are known not to be unread. */
     noteRead(mark, counted = 0) {
         const old = this.#reads.get(mark.conv);
-        if (!mark.read || mark.read <= (old?.mark.read ?? 0))
+        const isNews = !old || mark.read > old.mark.read || (mark.read === old.mark.read && counted > old.counted);
+        if (!mark.read || !isNews)
             return;
         this.#reads.set(mark.conv, { mark, counted: Math.max(counted, old?.counted ?? 0) });
         if (this.rows.has(mark.conv))

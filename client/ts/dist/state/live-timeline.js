@@ -437,6 +437,8 @@ export class LiveTimeline extends Observable {
         this.quotes.apply(entries, this.me);
         this.receipts = receiptsAfter(this.receipts, entries, this.client, this.size);
         this.log.append(entries);
+        if (entries.some(({ sender }) => sender === this.me))
+            this.reads.recount();
         for (const take of this.live)
             take(entries);
         this.#infoReader.notice(entries);

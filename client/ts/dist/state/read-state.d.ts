@@ -37,6 +37,8 @@ export declare class ReadState {
     locate(): void;
     /** Moves the position forward. */
     mark(seq: number): void;
+    /** Tells the inbox what remains unread until the server has the position. Call it after the user's own messages, which must not count. */
+    recount(): void;
     /** Marks everything that is loaded as read, because the user has asked for it. */
     markAll(): void;
     setSkipped(skipped: boolean): void;

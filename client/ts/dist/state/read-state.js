@@ -59,16 +59,24 @@ export class ReadState {
     }
     /** Moves the position forward. */
     mark(seq) {
-        const { id, log, row, inbox } = this.timeline;
+        const { row } = this.timeline;
         if (seq <= row.read && seq > this.#confirmed && this.owesReceipt)
             this.#marks.add([(this.#confirmed = seq)]);
         if (seq <= Math.max(row.read, this.#marked))
             return;
         this.#marked = seq;
+        this.recount();
+        this.#marks.add([seq]);
+    }
+    /** Tells the inbox what remains unread until the server has the position. Call it after the user's own messages, which must not count. */
+    recount() {
+        const { id, log, row, inbox } = this.timeline;
+        const seq = this.#marked;
+        if (seq < row.read)
+            return;
         const msg_no = seq === row.head ? row.msg_no : (log.messagesUpTo(seq) ?? row.read_no);
         const counted = row.head > log.high ? msg_no : (log.messagesUpTo(log.high) ?? row.msg_no) - log.countAfter({ seq, msg_no });
         inbox.noteRead({ conv: id, read: seq }, counted);
-        this.#marks.add([seq]);
     }
     /** Marks everything that is loaded as read, because the user has asked for it. */
     markAll() {

@@ -62,7 +62,7 @@ function Rows({ conv, root, onOpenThread }: MessageListProps & { root: number })
           <TextButton label={format.text("markRead")} onPress={skipped.markRead} />
         </View>
       )}
-      <Notice text={offline && incomplete && format.text("incomplete")} />
+      <Notice text={offline && incomplete && format.text(root ? "repliesMissing" : "incomplete")} />
       {away && <View style={styles.latest}><IconButton primary icon="down" label={format.text("latest")} onPress={toLatest} /></View>}
       {visible && status === "live" && !hasNewer && <Announcement newest={messages.at(-1)} />}
     </View>

@@ -70,7 +70,7 @@ function Rows({ conv, root, onOpenThread, timeline }: MessageListProps & { root:
             />
           ))}
         </ol>
-        {offline && incomplete && atLatest && <p className="chatnode-notice">{format.text("incomplete")}</p>}
+        {offline && incomplete && atLatest && <p className="chatnode-notice">{format.text(root ? "repliesMissing" : "incomplete")}</p>}
       </Scroller>
       {skipped && <Skipped {...skipped} />}
       {away && <button type="button" className="chatnode-latest" onClick={toLatest}>{format.text("latest")}</button>}

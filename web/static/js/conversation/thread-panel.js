@@ -62,7 +62,7 @@ export function ThreadPanel({ model, room, place, go, onClose }) {
     onClick=${() => go(addressOf(room.id, thread.root))}>${model.title(room)}</button>`;
   const lacksReplies = model.status.interrupted && !thread.error && (thread.incomplete || !thread.log.shown);
   return html`<${Panel} title=${t("thread.title")} sub=${conversation} onClose=${onClose}>
-    ${lacksReplies && html`<p class="soft pad" role="status">${t("conversation.incomplete")}</p>`}${
+    ${lacksReplies && html`<p class="soft pad" role="status">${t("thread.offline")}</p>`}${
     thread.log.shown && (start !== undefined || model.status.now)
       ? html`<${Answers} model=${model} room=${room} thread=${thread} start=${start} leave=${() => go("/")} />`
       : thread.error && html`<p class="note bad pad" role="alert">${errorText(thread.error)}</p>`

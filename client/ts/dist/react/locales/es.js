@@ -6,6 +6,7 @@ export const texts = {
     "offline": "Sin conexión",
     "temporarilyReadOnly": "Solo lectura temporalmente",
     "incomplete": "Los mensajes más recientes aparecerán cuando recuperes la conexión.",
+    "repliesMissing": "No tienes conexión. Puede que falten respuestas hasta que vuelvas a conectarte.",
     "loadFailed": "No se pudo cargar.",
     "formsOfYou": "ti te",
     "savedMessages": "Mensajes guardados",

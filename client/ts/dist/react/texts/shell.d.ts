@@ -7,6 +7,7 @@ export declare const shellTexts: {
     offline: string;
     temporarilyReadOnly: string;
     incomplete: string;
+    repliesMissing: string;
     loadFailed: string;
     /** Other grammatical forms of `you`, separated by spaces. A user with such a name is shown with their ID. */
     formsOfYou: string;

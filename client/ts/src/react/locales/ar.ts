@@ -6,6 +6,7 @@ export const texts: object = {
   "offline": "غير متصل",
   "temporarilyReadOnly": "للقراءة فقط مؤقتًا",
   "incomplete": "ستظهر الرسائل الأحدث عند عودة الاتصال.",
+  "repliesMissing": "أنت غير متصل. قد لا تظهر بعض الردود حتى تعيد الاتصال.",
   "loadFailed": "تعذّر التحميل.",
   "formsOfYou": "أنتم",
   "savedMessages": "الرسائل المحفوظة",

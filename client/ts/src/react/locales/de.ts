@@ -6,6 +6,7 @@ export const texts: object = {
   "offline": "Offline",
   "temporarilyReadOnly": "Vorübergehend schreibgeschützt",
   "incomplete": "Neuere Nachrichten erscheinen, sobald du wieder online bist.",
+  "repliesMissing": "Du bist offline. Bis die Verbindung wieder steht, können Antworten fehlen.",
   "loadFailed": "Das konnte nicht geladen werden.",
   "formsOfYou": "dich dir",
   "savedMessages": "Gespeicherte Nachrichten",

@@ -6,6 +6,7 @@ export const texts: object = {
   "offline": "离线",
   "temporarilyReadOnly": "暂时只读",
   "incomplete": "恢复联网后将显示更新的消息。",
+  "repliesMissing": "你已离线。重新连接之前，部分回复可能无法显示。",
   "loadFailed": "无法加载。",
   "formsOfYou": "您",
   "savedMessages": "收藏的消息",

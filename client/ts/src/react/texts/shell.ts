@@ -8,6 +8,7 @@ export const shellTexts = {
   offline: "Offline",
   temporarilyReadOnly: "Temporarily read-only",
   incomplete: "Newer messages will appear when you're back online.",
+  repliesMissing: "You're offline. Replies may be missing until you reconnect.",
   loadFailed: "This could not be loaded.",
   /** Other grammatical forms of `you`, separated by spaces. A user with such a name is shown with their ID. */
   formsOfYou: "you",
