@@ -173,7 +173,7 @@ func messageRendersOneRow(w writer) {
 	w.visit(w.cluster.Nodes[0].URL() + "/#threads") // the row of an open conversation is not cached
 	run[any](w.person, `{ const encode = encodeURIComponent; window.encoded = new Set(); encodeURIComponent = (id) => encoded.add(id) && encode(id); } 0`)
 	w.conv = "row4"
-	const badge = `driver.all('.conv[href="/c/row4"] > .sr, .conv[href="/c/row4"] .line2 > .sr').map((e) => e.textContent).join()`
+	const badge = `driver.all('.conv[href="/c/row4"] > .sr, .conv[href="/c/row4"] .line2 > .sr').map(driver.wholeText).join()`
 	var rendered string
 	for round := 0; round < 20 && rendered != "row4"; round++ {
 		run[any](w.person, "encoded.clear(); window.before = "+badge+"; 0")
