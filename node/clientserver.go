@@ -88,8 +88,7 @@ func (n *base) startClientServer(ctx context.Context, client net.Listener, feeds
 	})
 	sessions := session.DefaultConfig()
 	deps := &session.Deps{
-		Clock: n.clock,
-		Email: n.mailer != nil, EmailNotices: n.sendsEmailNotices(), GuestWrites: limits.guestWrites,
+		Clock: n.clock, Email: n.mailer != nil, EmailNotices: n.sendsEmailNotices(), GuestWrites: limits.guestWrites,
 		Backend: b, Marks: marks, Follow: n.follows.OpenList, Presence: n.present, Typing: n.typing, Verify: n.verifySocket,
 		Registry: n.sessions, Writes: limits.writes, Accesses: accesses, Sharing: sharing, Node: string(n.self), Logger: n.log,
 		Sender: sender, Meter: n.metrics.Requests("ws"), Tracer: n.tracer, CPU: n.cpu, Shedder: queries.NewShedder(n.cpu, b),

@@ -54,10 +54,9 @@ type Deps struct {
 	Follow   convlist.Follow
 	Presence *presence.Tracker
 	// Typing sends a user's typing indicator to the other members, if the user may write in the conversation. It must not block.
-	Typing func(conv chat.ConvID, user chat.UserID)
-	Email  bool // the node has a mailer
-
-	EmailNotices bool // the server is configured to send them
+	Typing       func(conv chat.ConvID, user chat.UserID)
+	Email        bool // the node has a mailer
+	EmailNotices bool // the server is configured to send email notices
 	Backend      Backend
 	Tails        Tails
 	Verify       func(token string) (auth.Principal, error)

@@ -21,6 +21,7 @@ type attentionAction struct {
 	inThread bool
 	offline  bool // she does it a second time, without a connection
 	appends  bool // it adds an entry to the conversation
+	unqueued bool // it has no outbox, so it may fail without a connection
 }
 
 // attentionActions lists what the web client offers. Add every new action that writes, navigates or marks.
@@ -32,7 +33,7 @@ var attentionActions = []attentionAction{
 	{name: "mention everyone", appends: true, do: func(d *day) { d.write("@all look") }},
 	{name: "attach", appends: true, do: func(d *day) { run[string](d.gadget.person, "attention.attach()"); d.write("A file") }},
 	{name: "edit and delete", appends: true, do: (*day).editAndDelete},
-	{name: "react", offline: true, appends: true, do: (*day).react},
+	{name: "react", offline: true, appends: true, unqueued: true, do: (*day).react},
 	{name: "pin", appends: true, do: func(d *day) { d.choose("Pin") }},
 	{name: "create a poll", appends: true, do: (*day).createPoll},
 	{name: "vote", appends: true, do: func(d *day) { d.goTo(d.room.poll); d.press(".option", "Green") }},
@@ -103,7 +104,7 @@ func (d *day) take(step attentionStep) {
 	} else {
 		step.do(d)
 	}
-	if step.appends {
+	if step.appends && (!step.cut || !step.unqueued) {
 		d.awaitOwnEntry(head)
 	}
 	d.dwell()

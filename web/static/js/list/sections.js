@@ -1,7 +1,7 @@
 // Sorts conversations into the sections of the sidebar. Unread ones come first, and otherwise a new message moves nothing.
 import { notifyOf } from "../../sdk/index.js";
 import { printable } from "../../sdk/names.js";
-import { meantForUserOf } from "../../sdk/notify.js";
+import { addressedOf, meantForUserOf } from "../../sdk/notify.js";
 import { locale, t } from "../i18n/translate.js";
 
 /** @import { Model } from "../state/model.js" */
@@ -61,7 +61,7 @@ export function isUnread(model, room) {
 /** Whether something unread is meant for the user personally. @param {Room} room */
 export function isAddressed({ row, direct, muted }) {
   const personal = direct || (row.kind === "group" && !row.title);
-  return !!row.threads || (row.unread > 0 && (row.mentioned || (personal && !muted)));
+  return addressedOf(row) > 0 || (row.unread > 0 && (row.mentioned || (personal && !muted)));
 }
 
 /** Returns the number on a row. @param {Model} model @param {Room} room */
