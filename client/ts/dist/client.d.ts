@@ -201,7 +201,7 @@ export declare class Client<S extends Sealer = Sealer> {
      * Adds members, changes their roles, or removes them with the role `none`. With `unread`, added members start with the history unread, and are
      * notified of it. That requires the server feature `keep_unread`, and has no effect in private conversations.
      */
-    members(conv: string, changes: Change[], { unread }?: {
+    members(conv: string, changes: Change[], options?: {
         unread?: boolean;
     }): Promise<Ack>;
     /** Updates the given settings of a conversation, such as its title. Requires the admin role. */

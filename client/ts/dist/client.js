@@ -361,8 +361,8 @@ export class Client {
      * Adds members, changes their roles, or removes them with the role `none`. With `unread`, added members start with the history unread, and are
      * notified of it. That requires the server feature `keep_unread`, and has no effect in private conversations.
      */
-    members(conv, changes, { unread } = {}) {
-        return this.request({ type: "members", conv, id: newID(), changes, unread });
+    members(conv, changes, options = {}) {
+        return this.request({ type: "members", conv, id: newID(), changes, unread: options.unread });
     }
     /** Updates the given settings of a conversation, such as its title. Requires the admin role. */
     alter(conv, changes) {

@@ -399,8 +399,8 @@ export class Client<S extends Sealer = Sealer> {
    * Adds members, changes their roles, or removes them with the role `none`. With `unread`, added members start with the history unread, and are
    * notified of it. That requires the server feature `keep_unread`, and has no effect in private conversations.
    */
-  members(conv: string, changes: Change[], { unread }: { unread?: boolean } = {}): Promise<Ack> {
-    return this.request({ type: "members", conv, id: newID(), changes, unread });
+  members(conv: string, changes: Change[], options: { unread?: boolean } = {}): Promise<Ack> {
+    return this.request({ type: "members", conv, id: newID(), changes, unread: options.unread });
   }
 
   /** Updates the given settings of a conversation, such as its title. Requires the admin role. */

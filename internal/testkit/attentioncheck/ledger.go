@@ -141,7 +141,8 @@ func (l *Ledger) CheckRow(conv string, row Row) (found []Violation) {
 			want.Unread++
 		}
 	}
-	if want.Threads = len(threads); want != row.Counts {
+	want.Threads = len(threads)
+	if want != row.Counts {
 		found = append(found, Violation{"count", fmt.Sprintf("%s counts %+v, but its read positions leave %+v", conv, row.Counts, want)})
 	}
 	return found

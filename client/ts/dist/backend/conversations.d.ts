@@ -46,7 +46,7 @@ export declare class Conversations {
      * Adds up to 100 members, changes their roles, or removes them with the role `none`. All changes must be of the same kind.
      * With `unread`, added members start with the history unread, and are notified of it (feature level 9).
      */
-    changeMembers(conv: string, changes: Change[], { unread }?: {
+    changeMembers(conv: string, changes: Change[], options?: {
         unread?: boolean;
     }): Promise<Ack>;
 }

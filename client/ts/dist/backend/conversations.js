@@ -53,7 +53,7 @@ export class Conversations {
      * Adds up to 100 members, changes their roles, or removes them with the role `none`. All changes must be of the same kind.
      * With `unread`, added members start with the history unread, and are notified of it (feature level 9).
      */
-    async changeMembers(conv, changes, { unread } = {}) {
-        return this.api.request("POST", path `/v1/conversations/${conv}/members`, { body: { changes, unread }, key: newID() });
+    async changeMembers(conv, changes, options = {}) {
+        return this.api.request("POST", path `/v1/conversations/${conv}/members`, { body: { changes, unread: options.unread }, key: newID() });
     }
 }

@@ -45,8 +45,8 @@ export interface ImportAccountState {
     email_owner?: string;
     /** Whether `email_owner` has verified the address. */
     email_verified?: boolean;
-    /** What became of the values that differ from those of the last import. */
-    changes?: Partial<Record<"name" | "email" | "disabled" | "picture", ImportOutcome>>;
+    /** What became of the values that differ from those of the last import. If the request had a `picture`, so may this object. */
+    changes?: Partial<Record<"name" | "email" | "disabled", ImportOutcome>>;
 }
 /** The result for one value of an {@link ImportAccount}. */
 export type ImportOutcome = "updated" | "kept" | "outdated" | "unverified" | "in_use" | "malformed" | "protected" | "unsupported";

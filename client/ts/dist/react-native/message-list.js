@@ -1,5 +1,5 @@
 import { Fragment as _Fragment, jsx as _jsx, jsxs as _jsxs } from "react/jsx-runtime";
-import { memo, useEffect, useRef } from "react";
+import { memo, useEffect, useRef, useState } from "react";
 import { AccessibilityInfo, StyleSheet, View } from "react-native";
 import { useTypingText } from "../react/names.js";
 import { useConnection } from "../react/provider.js";
@@ -28,7 +28,8 @@ function Rows({ conv, root, onOpenThread }) {
     const offline = useConnection().phase !== "online";
     const scroller = useRef(null);
     const { rows, target, highlighted, atLatest, away, onPosition, toLatest } = useRowWindow(conv, root, () => scroller.current?.pin(), rowsMax);
-    const skipped = useReading(conv, root, () => (visible && !hasOverlay() ? scroller.current?.look() : undefined));
+    const [skipped, setSkipped] = useState();
+    useReading(conv, root, () => (visible && !hasOverlay() ? scroller.current?.look() : undefined), setSkipped);
     const renderRow = ({ key, ...row }) => (_jsx(Row, { ...row, conv, root, onOpenThread, oneToOne: info?.member_count === 2, highlighted: row.seq === highlighted }, key));
     return (_jsxs(View, { style: layout.fill, children: [_jsx(Notice, { text: !rows.length && status !== "failed" && format.text(status === "live" ? "noMessages" : "loading") }), _jsx(Scroller, { ref: scroller, label: format.text(root ? "thread" : "messages"), rows, target, atLatest, renderRow, onPosition }), skipped && (_jsxs(View, { style: [layout.row, styles.skipped], children: [_jsx(TextButton, { label: skipped.count ? format.text("newCount", { count: skipped.count }) : format.text("newReplies"), onPress: skipped.show }), _jsx(TextButton, { label: format.text("markRead"), onPress: skipped.markRead })] })), _jsx(Notice, { text: offline && incomplete && format.text(root ? "repliesMissing" : "incomplete") }), away && _jsx(View, { style: styles.latest, children: _jsx(IconButton, { primary: true, icon: "down", label: format.text("latest"), onPress: toLatest }) }), visible && status === "live" && !hasNewer && _jsx(Announcement, { newest: messages.at(-1) })] }));
 }

@@ -1,6 +1,6 @@
 "use client";
 import { Fragment as _Fragment, jsx as _jsx, jsxs as _jsxs } from "react/jsx-runtime";
-import { memo, useRef } from "react";
+import { memo, useRef, useState } from "react";
 import { isUserActive } from "../activity.js";
 import { measureView } from "../reading.js";
 import { useComponents } from "./config.js";
@@ -31,7 +31,8 @@ function Rows({ conv, root, onOpenThread, timeline }) {
     const list = useRef(null);
     const { rows, target, highlighted, atLatest, away, onPosition, toLatest, loadOlder } = useRowWindow(conv, root, () => scroller.current.pin());
     const look = () => (isWatched(list.current) ? measureView(list.current.closest(".chatnode-scroller"), "data-end", atLatest) : undefined);
-    const skipped = useReading(conv, root, look);
+    const [skipped, setSkipped] = useState();
+    useReading(conv, root, look, setSkipped);
     return (_jsxs(_Fragment, { children: [_jsxs(Scroller, { ref: scroller, label: format.text(root ? "thread" : "messages"), atLatest: atLatest, target: target, onPosition: onPosition, children: [_jsx("div", { className: "chatnode-older", children: loadOlder && _jsx("button", { type: "button", className: "chatnode-link", onClick: loadOlder, children: format.text("older") }) }), !rows.length && status !== "failed" && _jsx("p", { className: "chatnode-notice", children: format.text(status === "live" ? "noMessages" : "loading") }), _jsx("ol", { className: "chatnode-reset", ref: list, children: rows.map(({ key, ...row }) => (_jsx(Row, { ...row, conv, root, onOpenThread, oneToOne: info?.member_count === 2, targeted: !!row.seq && row.seq === target?.seq, highlighted: row.seq === highlighted }, key))) }), offline && incomplete && atLatest && _jsx("p", { className: "chatnode-notice", children: format.text(root ? "repliesMissing" : "incomplete") })] }), skipped && _jsx(Skipped, { ...skipped }), away && _jsx("button", { type: "button", className: "chatnode-latest", onClick: toLatest, children: format.text("latest") }), status === "live" && !hasNewer && _jsx(Announcement, { newest: messages.at(-1) })] }));
 }
 /** Leads back to the unread messages that the reader has passed. It has a line of its own, so that it covers no message. */

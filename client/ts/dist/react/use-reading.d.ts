@@ -9,6 +9,7 @@ export interface SkippedMessages {
 }
 /**
  * Marks the messages of a conversation or thread as read once a person could see them. `look` is called four times per second, and returns
- * undefined while the list is hidden or the user is away. While the reader is past unread messages, offer the actions of the result.
+ * undefined while the list is hidden or the user is away. `onSkipped` is told when the reader is past unread messages, and when
+ * that has ended.
  */
-export declare function useReading(conv: string, root: number, look: () => ReadingView | undefined): SkippedMessages | undefined;
+export declare function useReading(conv: string, root: number, look: () => ReadingView | undefined, onSkipped?: (skipped?: SkippedMessages) => void): void;

@@ -1,9 +1,9 @@
-import { memo, useEffect, useRef, type ReactElement } from "react";
+import { memo, useEffect, useRef, useState, type ReactElement } from "react";
 import { AccessibilityInfo, StyleSheet, View } from "react-native";
 import { useTypingText } from "../react/names.js";
 import { useConnection } from "../react/provider.js";
 import { useFeature, useFormat } from "../react/settings.js";
-import { useReading } from "../react/use-reading.js";
+import { useReading, type SkippedMessages } from "../react/use-reading.js";
 import { useAnnouncement, useRowWindow } from "../react/use-row-window.js";
 import type { TimelineRow } from "../react/use-rows.js";
 import { useThread } from "../react/use-timeline.js";
@@ -48,7 +48,8 @@ function Rows({ conv, root, onOpenThread }: MessageListProps & { root: number })
   const offline = useConnection().phase !== "online";
   const scroller = useRef<Scroller>(null);
   const { rows, target, highlighted, atLatest, away, onPosition, toLatest } = useRowWindow(conv, root, () => scroller.current?.pin(), rowsMax);
-  const skipped = useReading(conv, root, () => (visible && !hasOverlay() ? scroller.current?.look() : undefined));
+  const [skipped, setSkipped] = useState<SkippedMessages>();
+  useReading(conv, root, () => (visible && !hasOverlay() ? scroller.current?.look() : undefined), setSkipped);
   const renderRow = ({ key, ...row }: TimelineRow) => (
     <Row key={key} {...row} {...{ conv, root, onOpenThread }} oneToOne={info?.member_count === 2} highlighted={row.seq === highlighted} />
   );

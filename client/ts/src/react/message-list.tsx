@@ -1,5 +1,5 @@
 "use client";
-import { memo, useRef, type ReactElement } from "react";
+import { memo, useRef, useState, type ReactElement } from "react";
 import { isUserActive } from "../activity.js";
 import { measureView } from "../reading.js";
 import type { TimelineMessage } from "../state/snapshot.js";
@@ -54,7 +54,8 @@ function Rows({ conv, root, onOpenThread, timeline }: MessageListProps & { root:
   const list = useRef<HTMLOListElement>(null);
   const { rows, target, highlighted, atLatest, away, onPosition, toLatest, loadOlder } = useRowWindow(conv, root, () => scroller.current!.pin());
   const look = () => (isWatched(list.current) ? measureView(list.current.closest(".chatnode-scroller"), "data-end", atLatest) : undefined);
-  const skipped = useReading(conv, root, look);
+  const [skipped, setSkipped] = useState<SkippedMessages>();
+  useReading(conv, root, look, setSkipped);
   return (
     <>
       <Scroller ref={scroller} label={format.text(root ? "thread" : "messages")} atLatest={atLatest} target={target} onPosition={onPosition}>

@@ -1,5 +1,5 @@
 "use client";
-import { useEffect, useRef, useState } from "react";
+import { useEffect, useRef } from "react";
 import { trackReading, type ReadingView } from "../reading.js";
 import type { LiveTimeline } from "../state/live-timeline.js";
 import { repliesOf } from "../timeline.js";
@@ -16,27 +16,27 @@ export interface SkippedMessages {
 
 /**
  * Marks the messages of a conversation or thread as read once a person could see them. `look` is called four times per second, and returns
- * undefined while the list is hidden or the user is away. While the reader is past unread messages, offer the actions of the result.
+ * undefined while the list is hidden or the user is away. `onSkipped` is told when the reader is past unread messages, and when
+ * that has ended.
  */
-export function useReading(conv: string, root: number, look: () => ReadingView | undefined): SkippedMessages | undefined {
+export function useReading(conv: string, root: number, look: () => ReadingView | undefined, onSkipped?: (skipped?: SkippedMessages) => void): void {
   const chat = useChat();
-  const latest = useRef(look);
-  const [skipped, setSkipped] = useState<SkippedMessages>();
-  useEffect(() => void (latest.current = look));
+  const latest = useRef({ look, onSkipped });
+  useEffect(() => void (latest.current = { look, onSkipped }));
   useEffect(() => {
     const timeline = repliesOf(chat, conv, root);
     const follow = (live: LiveTimeline) => {
       const { reads } = live;
       const show = () => void timeline.jumpToUnread(reads.position! + 1).catch(() => {}); // the messages stay unread, and the offer remains
-      const publish = () => {
-        const count = reads.more ? undefined : reads.count;
-        const offered = reads.skipped && count !== 0;
-        setSkipped((old) => (!offered ? undefined : old && old.count === count ? old : { count, show, markRead: () => reads.markAll() }));
+      let reported: number | undefined = 0;
+      const report = (count: number | undefined) => {
+        if (count !== reported) latest.current.onSkipped?.(count === 0 ? undefined : { count, show, markRead: () => reads.markAll() });
+        reported = count;
       };
-      const stops = [trackReading(live, () => latest.current(), show), live.listen(publish), () => setSkipped(undefined)];
+      const changed = () => report(!reads.skipped ? 0 : reads.more ? undefined : reads.count);
+      const stops = [trackReading(live, () => latest.current.look(), show), live.listen(changed), () => report(0)];
       return () => stops.forEach((stop) => stop());
     };
     return timeline.attach(follow);
   }, [chat, conv, root]);
-  return skipped;
 }
