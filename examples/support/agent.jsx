@@ -19,8 +19,12 @@ function TicketHeader(props) {
     await chat.members(conv, [{ user, role: "none" }]);
   };
   const close = () => chat.alter(conv, { data: { status: "closed" } });
+  const backToList = () => {
+    onBack?.();
+    document.querySelector("h1").focus(); // the pressed button disappears with the ticket
+  };
   const button = (/** @type {string} */ label, /** @type {() => Promise<unknown>} */ action) => (
-    <button className="chatnode-button" onClick={() => action().then(onBack, (error) => setFailure(error.message))}>{label}</button>
+    <button className="chatnode-button" onClick={() => action().then(backToList, (error) => setFailure(error.message))}>{label}</button>
   );
   return (
     <>
@@ -34,7 +38,7 @@ function TicketHeader(props) {
 
 createRoot(document.querySelector("main")).render(
   <ChatProvider url="http://127.0.0.1:7400" user={user} token={fetchToken}>
-    <h1 className="chatnode-hidden">Tickets</h1>
+    <h1 className="chatnode-hidden" tabIndex={-1}>Tickets</h1>
     <ChatConfig components={{ Header: TicketHeader }} features={{ newConversation: false, threads: false }}>
       <Chat filter={{ data: { status: "open" } }} />
     </ChatConfig>
