@@ -16,12 +16,15 @@ func (s *Server) follow(c *call) error { return s.ownThread(c, &wire.FollowReque
 
 func (s *Server) unfollow(c *call) error { return s.ownThread(c, &wire.UnfollowRequest{Target: c.seq}) }
 
-func (s *Server) markThread(c *call) error {
-	req, err := s.frame(c, wire.MarkThread)
-	if err != nil {
-		return err
+// markRead returns the handler of a request that marks replies or reactions as read.
+func (s *Server) markRead(request wire.Type) func(*call) error {
+	return func(c *call) error {
+		req, err := s.frame(c, request)
+		if err != nil {
+			return err
+		}
+		return s.ownThread(c, req)
 	}
-	return s.ownThread(c, req)
 }
 
 // ownThread serves a request about whether the caller follows a thread, or how far the caller has read it. These requests are idempotent,

@@ -69,6 +69,7 @@ const (
 	QueryImportLog       = 106
 	QueryEmailLimiter    = 110 // service/email
 	QueryOpening         = 111
+	QueryReacted         = 120
 	QueryChanges         = 220 // fsm/changes
 	QueryChangeEnds      = 221 // fsm/changes
 	QueryChangeBacklog   = 222 // fsm/changes

@@ -133,7 +133,7 @@ func checkOperation(t *testing.T, e api.Endpoint, op *openapi3.Operation) {
 	}
 	for _, name := range e.Query {
 		// The views of the history share their parameters, and the document describes these two only for the list of messages.
-		shared := (name == "time" || name == "view") && slices.Contains([]string{"timeline", "answers", "pins", "thread"}, path.Base(e.Path))
+		shared := (name == "time" || name == "view") && slices.Contains([]string{"timeline", "answers", "reacted", "pins", "thread"}, path.Base(e.Path))
 		if op.Parameters.GetByInAndName("query", name) == nil && !shared {
 			t.Errorf("%s %s: api/openapi.json does not describe the query parameter %s", e.Method, e.Path, name)
 		}

@@ -578,6 +578,18 @@ func (v *MarkThreadRequest) appendFields(dst []byte) []byte {
 	return dst
 }
 
+func (v *MarkReactionsRequest) appendFields(dst []byte) []byte {
+	dst = append(dst, `,"conv":`...)
+	dst = AppendString(dst, string(v.Conv))
+	if v.Target != 0 {
+		dst = append(dst, `,"target":`...)
+		dst = strconv.AppendUint(dst, uint64(v.Target), 10)
+	}
+	dst = append(dst, `,"read":`...)
+	dst = strconv.AppendUint(dst, uint64(v.Read), 10)
+	return dst
+}
+
 func (v *EditRequest) appendFields(dst []byte) []byte {
 	dst = append(dst, `,"conv":`...)
 	dst = AppendString(dst, string(v.Conv))
@@ -1777,6 +1789,10 @@ func appendFeedRow(dst []byte, v *FeedRow) []byte {
 	if v.Here != 0 {
 		dst = append(dst, `,"here":`...)
 		dst = strconv.AppendUint(dst, uint64(v.Here), 10)
+	}
+	if v.Reacted != 0 {
+		dst = append(dst, `,"reacted":`...)
+		dst = strconv.AppendUint(dst, uint64(v.Reacted), 10)
 	}
 	if v.Notify != 0 {
 		dst = append(dst, `,"notify":`...)

@@ -175,14 +175,14 @@ func (v *HistoryRequest) Check() error {
 			places++
 		}
 	}
-	knownView := slices.Contains([]string{"", ViewMessages, ViewTimeline, ViewThread, ViewAnswers, ViewPinned, ViewFiles}, v.View)
+	knownView := slices.Contains([]string{"", ViewMessages, ViewTimeline, ViewThread, ViewAnswers, ViewPinned, ViewFiles, ViewReacted}, v.View)
 	return cmp.Or(
 		v.Header.Check(),
 		require(places <= 1, "specify at most one of before, after, around and time"),
 		require(!v.stray.has(fAfter), "the after field must be a sequence number"),
 		require(!v.stray.has(fBefore), "the before field must be a sequence number"),
 		atMost("limit", v.Limit, chat.PageEntriesMax),
-		require(knownView, "view must be messages, timeline, thread, answers, pinned or files, or be omitted"),
+		require(knownView, "view must be messages, timeline, thread, answers, pinned, files or reacted, or be omitted"),
 		require(v.View != ViewThread || v.Target != 0, "target must be the sequence number of a message in the thread"),
 	)
 }
@@ -342,6 +342,15 @@ func (v *MarkThreadRequest) Check() error {
 		v.Header.Check(),
 		require(v.Read != 0, "the read field must be the sequence number of the last reply that was read"),
 		require(v.Target != 0 || !v.given.has(fTarget), "target must be the sequence number of a message in the thread; omit it to mark all threads"),
+	)
+}
+
+// Check implements [Request].
+func (v *MarkReactionsRequest) Check() error {
+	return cmp.Or(
+		v.Header.Check(),
+		require(v.Read != 0, "the read field must be the sequence number of the last reaction that was read, such as the field reacted of a list row"),
+		require(v.Target != 0 || !v.given.has(fTarget), "target must be the sequence number of a message; omit it to mark the reactions to all messages"),
 	)
 }
 

@@ -20,6 +20,7 @@ var riskyFields = [...]struct {
 	{Invite, fUses, []string{"uses", "max_uses"}},
 	{Invite, fExpires, []string{"expires", "expires_ms", "expires_at", "expires_in"}},
 	{MarkThread, fTarget, []string{"target", "thread", "seq"}},
+	{MarkReactions, fTarget, []string{"target", "message", "seq"}},
 	{React, fText, []string{"text", "emoji", "reaction"}},
 	{React, fAction, []string{"action", "add", "remove"}},
 	{Draft, fText, []string{"text"}},

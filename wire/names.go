@@ -67,6 +67,7 @@ const (
 	ViewThread   = "thread"   // the thread that contains the message Target
 	ViewPinned   = "pinned"   // the pinned messages
 	ViewFiles    = "files"    // the messages that have uploaded files
+	ViewReacted  = "reacted"  // the user's messages with unread reactions
 )
 
 // PresenceState is the online status of a user, or the status that a client sets for its device.

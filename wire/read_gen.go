@@ -596,6 +596,10 @@ func (d *Decoder) readFeedRow(name string, v *FeedRow) {
 			if o.once(d, fHere) {
 				v.Here = chat.Seq(d.uint(key))
 			}
+		case "reacted":
+			if o.once(d, fReacted) {
+				v.Reacted = chat.Seq(d.uint(key))
+			}
 		case "notify":
 			if o.once(d, fNotify) {
 				v.Notify = d.notify(key)
@@ -2458,6 +2462,22 @@ func (d *Decoder) readRequest(o *members, req Request) {
 			d.requestHeader(o, &v.Header)
 		}
 	case *MarkThreadRequest:
+		for o.next(d) {
+			switch key := o.key; key {
+			case "target":
+				if o.given(d, fTarget) {
+					v.Target = chat.Seq(d.uint(key))
+				}
+				continue
+			case "read":
+				if o.given(d, fRead) {
+					v.Read = chat.Seq(d.uint(key))
+				}
+				continue
+			}
+			d.requestHeader(o, &v.Header)
+		}
+	case *MarkReactionsRequest:
 		for o.next(d) {
 			switch key := o.key; key {
 			case "target":

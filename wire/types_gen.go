@@ -103,6 +103,7 @@ const (
 	Previewed
 	ScheduledChanged
 	ClosePoll
+	MarkReactions
 )
 
 var typeNames = []string{
@@ -161,6 +162,7 @@ var typeNames = []string{
 	Previewed:        "previewed",
 	ScheduledChanged: "scheduled_changed",
 	ClosePoll:        "close_poll",
+	MarkReactions:    "mark_reactions",
 }
 
 func parseType(name string) Type {
@@ -275,6 +277,8 @@ func parseType(name string) Type {
 		return ScheduledChanged
 	case "close_poll":
 		return ClosePoll
+	case "mark_reactions":
+		return MarkReactions
 	}
 	return Unknown
 }
@@ -321,6 +325,8 @@ func newRequest(t Type) Request {
 		return new(UnfollowRequest)
 	case MarkThread:
 		return new(MarkThreadRequest)
+	case MarkReactions:
+		return new(MarkReactionsRequest)
 	case Edit:
 		return new(EditRequest)
 	case Erase:
@@ -363,7 +369,7 @@ func newRequest(t Type) Request {
 
 // IsRequest reports whether clients send frames of this type.
 func (t Type) IsRequest() bool {
-	return t != Unknown && t < Welcome || t == ClosePoll
+	return t != Unknown && t < Welcome || t == ClosePoll || t == MarkReactions
 }
 
 // IsOwnSetting reports whether name is a personal conversation setting that a [SetRequest] can change.
@@ -645,6 +651,16 @@ type MarkThreadRequest struct {
 
 // Type implements [Request].
 func (*MarkThreadRequest) Type() Type { return MarkThread }
+
+// MarkReactionsRequest marks the reactions to the user's own messages as read. The server responds with marked.
+type MarkReactionsRequest struct {
+	Header
+	Target chat.Seq // The message. Omit it to mark all of the user's messages in the conversation.
+	Read   chat.Seq // A message with a reaction after this sequence number stays unread.
+}
+
+// Type implements [Request].
+func (*MarkReactionsRequest) Type() Type { return MarkReactions }
 
 // EditRequest replaces the text of one of the user's own messages. The server responds with ack.
 type EditRequest struct {
@@ -991,6 +1007,7 @@ type FeedRow struct {
 	Threads         uint64      // The number of followed threads that have unread thread-only replies.
 	Answer          chat.Seq    // The sequence number of the latest unread reply in a followed thread.
 	Here            chat.Seq    // The sequence number of the latest unread @here message.
+	Reacted         chat.Seq    // The sequence number of the latest unread reaction to one of the user's messages, if the request set last.
 	Notify          chat.Notify // The user's notification preference. Omitted if it is the default.
 	Members         uint64
 	Pinned          bool
@@ -1186,6 +1203,7 @@ const (
 	fPrivate
 	fPrivateMember
 	fPublic
+	fReacted
 	fReactions
 	fRead
 	fReadNo

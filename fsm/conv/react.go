@@ -165,6 +165,9 @@ func (r *reacting) change(removed, written string) (fsm.Result, error) {
 			WithReason(chat.ReasonTooManyReactions).WithArgs(chat.Args{Limit: int64(kindsMax)}))
 	}
 	res, err := r.annotate(r.msg, rows.View{Type: chat.React, Text: []byte(written), Title: []byte(removed)})
+	if err == nil && !res.Refused() {
+		err = r.tellAuthor(removed, added)
+	}
 	key := rows.ReactionKey(&r.h.Prefix, r.msg.seq, r.user)
 	if count == 0 {
 		return res, cmp.Or(err, r.m.tx.W.Delete(key))

@@ -18,12 +18,16 @@ type Mark struct {
 	MutedUntilMS    int64
 	Notify          chat.Notify
 	LiftedMS        int64
+	Reacted         map[chat.Seq]chat.Seq // the latest unread reaction to each of the user's messages
 }
 
 // entryAdded updates the read positions for a new entry. The sender of a message and a new member have read everything.
 func (c *Conversation) entryAdded(e chat.Entry) {
 	if c.Marks == nil {
 		c.Marks = map[chat.UserID]*Mark{}
+	}
+	if e.Type == chat.React {
+		c.tellAuthor(e)
 	}
 	for _, ch := range e.Body.Changes {
 		if c.Marks[ch.User] == nil {
@@ -224,6 +228,7 @@ func (m *Model) Feed(u chat.UserID) (feed []reads.FeedRow) {
 		row.Notify = mark.Notify
 		if s.member() {
 			c.attend(&row, u)
+			row.Reacted = mark.latestReaction()
 		}
 		if s.member() && c.archived() {
 			row.ChannelArchived, row.Flags = true, row.Flags&^rows.Unread|rows.Hidden

@@ -220,7 +220,7 @@ func (m *Model) apply(ms int64, salt chat.Salt, cmd fsm.Command, got fsm.Result)
 		return m.setMark(ms, salt, c, nil)
 	case conv.SetNotify:
 		return m.setMark(ms, salt, c.SetMark, &c.Notify)
-	case conv.Follow, conv.MarkThread:
+	case conv.Follow, conv.MarkThread, conv.MarkReactions:
 		return m.changeThread(c)
 	case conv.Act:
 		return m.hideAck(c, m.act(ms, salt, conv.Edit{Act: c}, got))

@@ -85,12 +85,16 @@ func (c *Conversation) UnreadAnswers(u chat.UserID) (list []chat.Entry) {
 	return list
 }
 
-// changeThread applies a [conv.Follow] or a [conv.MarkThread].
+// changeThread applies a [conv.Follow], a [conv.MarkThread] or a [conv.MarkReactions].
 func (m *Model) changeThread(cmd fsm.Command) fsm.Result {
 	follow, follows := cmd.(conv.Follow)
 	c, _ := cmd.(conv.MarkThread)
 	if follows {
 		c = conv.MarkThread{Conv: follow.Conv, User: follow.User, Target: follow.Target}
+	}
+	reactions, marksReactions := cmd.(conv.MarkReactions)
+	if marksReactions {
+		c = conv.MarkThread(reactions)
 	}
 	in := m.Convs[c.Conv]
 	switch {
@@ -98,6 +102,9 @@ func (m *Model) changeThread(cmd fsm.Command) fsm.Result {
 		return refuse(chat.NotFound)
 	case !in.Standings()[c.User].member():
 		return refuse(in.membersOnly())
+	case marksReactions:
+		in.Marks[c.User].markReactions(reactions)
+		return fsm.Result{}
 	case (follows || c.Target != 0) && in.message(c.User, c.Target) == nil:
 		return refuse(chat.Invalid)
 	}
@@ -159,6 +166,9 @@ func (g *Generator) varyThreads(m *Model, cmd fsm.Command) fsm.Command {
 			return c
 		}
 		e := oneOf(g, in.Entries[max(len(in.Entries)-8, 0):]...)
+		if m.level >= fsm.Level9 && e.Type == chat.React {
+			return conv.MarkReactions{Conv: c.Conv, User: in.Entries[e.Target-1].Sender, Target: oneOf(g, e.Target, 0), Read: e.Seq}
+		}
 		c.Target, c.ThreadOnly = e.Seq, g.r.IntN(4) > 0
 		return oneOf[fsm.Command](g, c, c, c,
 			conv.Follow{Conv: c.Conv, User: c.Sender, Target: e.Seq, Stop: g.r.IntN(2) == 0},

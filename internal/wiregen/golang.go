@@ -26,7 +26,7 @@ var (
 )
 
 // laterFrames are numbered after all other frames, because released values of wire.Type must not change. Append each new frame here.
-var laterFrames = []string{"close_poll"}
+var laterFrames = []string{"close_poll", "mark_reactions"}
 
 // numberedFrames returns the frames in the order of their values of wire.Type.
 func numberedFrames() []*object {

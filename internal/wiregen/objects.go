@@ -216,6 +216,7 @@ var feedRow = declared("FeedRow", "is one conversation in a user's conversation 
 	optional("threads", number, "The number of followed threads that have unread thread-only replies."),
 	optional("answer", seqOf, "The sequence number of the latest unread reply in a followed thread."),
 	optional("here", seqOf, "The sequence number of the latest unread @here message."),
+	optional("reacted", seqOf, "The sequence number of the latest unread reaction to one of the user's messages, if the request set last."),
 	optional("notify", notify, "The user's notification preference. Omitted if it is the default."),
 	optional("member_count", number).as("Members"),
 	optional("pinned", boolean),

@@ -151,6 +151,7 @@ var bodies = views{
 	"FeedSettings": {of: find(requests, "set"), without: "conv id", extra: schema{"minProperties": 1, "additionalProperties": false}},
 	"Text":         {of: find(requests, "react"), without: "conv id target"},
 	"ThreadMark":   {of: find(requests, "mark_thread"), without: "conv"},
+	"ReactionMark": {of: find(requests, "mark_reactions"), without: "conv"},
 	"Edit":         {of: find(requests, "edit"), without: "conv id target"},
 	"Draft":        {of: find(requests, "draft"), without: "conv"},
 

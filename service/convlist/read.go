@@ -226,6 +226,7 @@ func feedRow(r *reads.FeedRow, nowMS int64) wire.FeedRow {
 		if r.Card != nil {
 			row.Data, row.Open, row.Others = d.Data, d.Open, d.Others
 		}
+		row.Reacted = r.Reacted
 		if d.Last.Seq != 0 {
 			row.Last = &d.Last
 		}

@@ -119,7 +119,9 @@ func readSummary(ctx context.Context, r Reader, q summaryQuery) (feed, error) {
 // groupsIn returns the Raft groups to ask, in ascending order.
 func (q *summaryQuery) groupsIn(m *shard.Map, at *router.Located) []shard.GroupID {
 	groups := at.Groups(func(e *listindex.Entry) bool {
-		return e.RecountMS != 0 && e.RecountMS <= q.NowMS || q.recent && e.NewestMS >= q.sinceMS && q.badgeOf(&e.Summary) > 0
+		needsRecount := e.RecountMS != 0 && e.RecountMS <= q.NowMS
+		mayNotify := q.recent && e.NewestMS >= q.sinceMS && q.badgeOf(&e.Summary) > 0
+		return needsRecount || mayNotify
 	})
 	for _, id := range q.convs {
 		groups = append(groups, m.GroupOfKey(string(id)))

@@ -29,7 +29,7 @@ func FetchFor(ctx context.Context, b Backend, who *auth.Principal, req wire.Requ
 	case *wire.DraftsRequest, *wire.KeysRequest, *wire.ThreadRequest:
 		personal = true
 	case *wire.HistoryRequest:
-		personal = req.View == wire.ViewAnswers
+		personal = req.View == wire.ViewAnswers || req.View == wire.ViewReacted
 	}
 	if !personal {
 		return fetch(ctx, b, ReaderOf(who), req)
@@ -82,7 +82,7 @@ func history(ctx context.Context, b Backend, user chat.UserID, req *wire.History
 		return PageReply(&q, &p), err
 	}
 	view := reads.MessagesQuery{Query: q, Pinned: req.View == wire.ViewPinned, Files: req.View == wire.ViewFiles}
-	view.Timeline, view.Answers = req.View == wire.ViewTimeline, req.View == wire.ViewAnswers
+	view.Timeline, view.Answers, view.Reacted = req.View == wire.ViewTimeline, req.View == wire.ViewAnswers, req.View == wire.ViewReacted
 	if req.View == wire.ViewThread {
 		view.Thread = req.Target
 	}

@@ -82,6 +82,7 @@ var capabilities = withPermissions([]capability{
 	{"inline_clicks", fsm.Level9, nil},
 	{"poll_moderation", fsm.Level9, nil},
 	{"visitor_email", fsm.Level9, func(s *Session) bool { return s.deps.EmailNotices }},
+	{"unread_reactions", fsm.Level9, nil},
 })
 
 // withPermissions appends the features that only [chat.PermissionFields] declares.

@@ -23,6 +23,9 @@ func CheckLevel(level fsm.Level, req wire.Request) error {
 	if field := unreadField(req); field != "" && level < fsm.Level9 {
 		return level.Require(fsm.Level9, req.Type().String(), "setting "+field)
 	}
+	if level < fsm.Level9 && concernsUnreadReactions(req) {
+		return level.Require(fsm.Level9, req.Type().String(), "keeping track of unread reactions")
+	}
 	if level < fsm.Level8 && usesControls(req) {
 		return level.Require(fsm.Level8, req.Type().String(), "using buttons and polls")
 	}
@@ -89,6 +92,11 @@ func unreadField(req wire.Request) string {
 		return "unread"
 	}
 	return ""
+}
+
+func concernsUnreadReactions(req wire.Request) bool {
+	history, ok := req.(*wire.HistoryRequest)
+	return ok && history.View == wire.ViewReacted || req.Type() == wire.MarkReactions
 }
 
 func usesControls(req wire.Request) bool {

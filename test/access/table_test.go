@@ -43,11 +43,13 @@ erase all        ok             ok             forbidden      forbidden      for
 
 timeline         1-6            1-6            1-6            1-6            1-3,5-6        1-3       not_found 1-6
 answers          nothing        nothing        nothing        nothing        nothing        nothing   not_found nothing
+reacted          nothing        nothing        nothing        nothing        nothing        nothing   not_found nothing
 answer 6         ok             ok             ok             forbidden      ok             not_found not_found forbidden
 following 6      ok             ok             ok             ok             ok             invalid   not_found ok
 follow 6         ok             ok             ok             ok             ok             not_found not_found forbidden
 unfollow 6       ok             ok             ok             ok             ok             not_found not_found forbidden
 read threads     ok             ok             ok             ok             ok             not_found not_found forbidden
+read reacted     ok             ok             ok             ok             ok             not_found not_found forbidden
 only mentions    ok             ok             ok             ok             ok             ok        not_found not_found
 
 read to 6        ok             ok             ok             ok             ok             ok        ok        ok

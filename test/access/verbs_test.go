@@ -63,6 +63,8 @@ var verbs = map[string]verb{
 	"follow 6":      {"PUT", "/v1/conversations/{conv}/messages/{seq}/follow", "follow", `{"target":6}`, ""},
 	"unfollow 6":    {"DELETE", "/v1/conversations/{conv}/messages/{seq}/follow", "unfollow", `{"target":6}`, ""},
 	"read threads":  {"POST", "/v1/conversations/{conv}/answers/read", "mark_thread", `{"read":6}`, ""},
+	"reacted":       {"GET", "/v1/conversations/{conv}/reacted", "history", `{"view":"reacted"}`, ""},
+	"read reacted":  {"POST", "/v1/conversations/{conv}/reacted/read", "mark_reactions", `{"read":6}`, ""},
 	"call everyone": {"POST", "/v1/conversations/{conv}/messages", "send", `{"text":"@all","everyone":"all"}`, `"head":7`},
 	"only mentions": {"PATCH", "/v1/feed/{conv}", "set", `{"notify":"mentions"}`, ""},
 

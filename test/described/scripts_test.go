@@ -48,6 +48,7 @@ const lists = `
 	ann GET $room/messages
 	ann GET $room/timeline
 	ann GET $room/answers
+	ann GET $room/reacted
 	ann GET $room/pins
 	ann GET $room/members
 	ann GET $room/members?q=nobody
@@ -147,6 +148,7 @@ const messages = `
 	ann GET $room/messages/${m.seq}/reactions?limit=1
 	ann GET $room/messages/${m.seq}/thread
 	ann POST $room/answers/read {"read":${reply.seq},"target":${m.seq}}
+	ann POST $room/reacted/read {"read":${reply.seq},"target":${m.seq}}
 	bob POST marks {"marks":[{"conv":"room","read":${m.seq}}]}
 	direct = ann POST conversations {"kind":"direct","to":"bob"}
 	ann POST conversations/${direct.conv}/messages {"forward":{"conv":"room","seq":${m.seq}}}

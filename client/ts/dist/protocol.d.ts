@@ -173,6 +173,8 @@ export interface FeedRow {
     answer?: number;
     /** The sequence number of the latest unread @here message. */
     here?: number;
+    /** The sequence number of the latest unread reaction to one of the user's messages, if the request set last. */
+    reacted?: number;
     /** The user's notification preference. Omitted if it is the default. */
     notify?: Notify;
     member_count?: number;

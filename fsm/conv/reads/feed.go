@@ -190,6 +190,7 @@ type FeedRow struct {
 	Details *RowDetails // nil unless the query asked for it
 
 	Attention
+	Reacted chat.Seq // the latest unread reaction to one of the user's messages; feature level 9
 
 	Deleted  bool // the conversation was deleted, and the caller should remove it
 	Excluded bool // the row does not match [FeedQuery.Filter], and has only its ID, version, time and role
@@ -213,8 +214,8 @@ func (r *FeedRow) walk(c *flat.Codec) {
 	flat.Byte(c, &r.Flags)
 	hasCard, hasErased := r.Card != nil, r.Erased > 0
 	hasPicture := hasCard && r.Card.Picture != ""
-	hasAttention := r.Attention != Attention{}
-	c.Flags(&hasCard, &r.Deleted, &hasErased, &hasPicture, &hasAttention, &r.ChannelArchived, &r.Excluded)
+	hasAttention, hasReacted := r.Attention != Attention{}, r.Reacted != 0
+	c.Flags(&hasCard, &r.Deleted, &hasErased, &hasPicture, &hasAttention, &r.ChannelArchived, &r.Excluded, &hasReacted)
 	flat.Uint(c, &r.Version)
 	flat.Uint(c, &r.Head)
 	flat.Uint(c, &r.MsgNo)
@@ -241,6 +242,9 @@ func (r *FeedRow) walk(c *flat.Codec) {
 		flat.Count(c, &r.Threads, rows.ThreadsCounted)
 		flat.Uint(c, &r.Answer)
 		flat.Uint(c, &r.Here)
+	}
+	if hasReacted {
+		flat.Uint(c, &r.Reacted)
 	}
 }
 

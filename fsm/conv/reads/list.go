@@ -92,7 +92,7 @@ func listedOf(conv chat.ConvID, k *rows.Mark) *Listed {
 		FeedRow: FeedRow{
 			Conv: conv, Version: k.Index, Head: k.Left.Seq, MsgNo: k.Left.MsgNo, TimeMS: k.Left.TimeMS, Role: k.Role, Flags: k.Flags,
 			Read: k.Read, ReadNo: k.ReadNo, Delivered: k.Delivered, MutedUntilMS: k.MutedUntil, Deleted: k.OfDeleted(),
-			Attention: Attention{Notify: k.Notify},
+			Attention: Attention{Notify: k.Notify}, Reacted: k.Reacted.Latest(),
 		},
 		At: PlaceOf(conv), card: rows.Card{Title: k.Title}, cardIndex: k.Index, mentioned: k.Flags&rows.Mentioned != 0,
 		behind: k.Behind, liftedMS: k.LiftedMS, own: k.Own,
@@ -130,7 +130,7 @@ func (c *Listed) addHead(r fsm.Reader, p *rows.Prefix, user chat.UserID, h *rows
 	case h.Card.Kind == 0:
 		c.FeedRow = FeedRow{Conv: c.Conv, Version: h.CardIndex, TimeMS: h.Newest.TimeMS, Deleted: true}
 	case c.Role == chat.NoRole && !sabotage.NoAccess():
-		c.card.Kind = h.Card.Kind
+		c.card.Kind, c.Reacted = h.Card.Kind, 0
 	default:
 		c.Version, c.ReadNo = max(c.Version, h.Index), max(c.ReadNo, h.Trimmed)
 		c.Head, c.MsgNo, c.TimeMS = h.Newest.Seq, h.Newest.MsgNo, cmp.Or(h.Annotated.ListedMS, h.Newest.TimeMS)

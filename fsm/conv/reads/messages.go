@@ -20,6 +20,7 @@ type MessagesQuery struct {
 
 	Timeline bool // omit thread-only replies
 	Answers  bool // only the latest unread reply of each thread that the user follows
+	Reacted  bool // only the user's messages with unread reactions; feature level 9
 }
 
 // Messages is a page of messages in ascending order, with a summary (note) of each message's edits, replies and reactions. The
@@ -49,6 +50,8 @@ func (q MessagesQuery) Request() ([]byte, error) {
 		return q.request(fsm.QueryTimeline)
 	case q.Answers:
 		return q.request(fsm.QueryUnread)
+	case q.Reacted:
+		return q.request(fsm.QueryReacted)
 	case q.Files:
 		return q.request(fsm.QueryGallery)
 	case q.Pinned:
@@ -78,6 +81,11 @@ func AppendMessages(dst []byte, r fsm.Reader, group uint32, q MessagesQuery) ([]
 	in.messages, in.timeline = true, q.Timeline
 	if q.Answers {
 		if err := in.pickAnswers(group, q.User); err != nil {
+			return dst, err
+		}
+	}
+	if q.Reacted {
+		if err := in.pickReacted(group, q.User); err != nil {
 			return dst, err
 		}
 	}

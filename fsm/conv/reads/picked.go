@@ -71,6 +71,20 @@ func pickAmong(seqs []chat.Seq) picker {
 	}
 }
 
+// pickReacted restricts the page to a member's messages with unread reactions.
+func (in *reading) pickReacted(group uint32, user chat.UserID) error {
+	k, _, err := rows.ReadMark(in.r, group, user, in.row.ID)
+	var seqs []chat.Seq
+	if k.Role != chat.NoRole {
+		for message := range k.Reacted.All() {
+			seqs = append(seqs, message)
+		}
+	}
+	slices.Sort(seqs)
+	in.pick = pickAmong(seqs)
+	return err
+}
+
 // pickedBeyond returns page flags that indicate whether more entries match the page's filter before the entry `first` or after
 // the entry `last`.
 func (in *reading) pickedBeyond(first, last chat.Seq) (flags byte, err error) {

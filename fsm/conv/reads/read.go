@@ -34,6 +34,7 @@ var since = [...]uint8{
 	fsm.QueryTie: 6, fsm.QueryAcquaintances: 6,
 
 	fsm.QueryOpening: 8,
+	fsm.QueryReacted: 9,
 }
 
 func request(h fsm.ReadHeader, walk func(*flat.Codec)) ([]byte, error) {
@@ -191,6 +192,8 @@ func answerQuery(dst []byte, r fsm.Reader, group uint32, h fsm.ReadHeader, rest 
 		return AppendMessages(dst, r, group, MessagesQuery{Query: q, Timeline: true})
 	case fsm.QueryUnread:
 		return AppendMessages(dst, r, group, MessagesQuery{Query: q, Answers: true})
+	case fsm.QueryReacted:
+		return AppendMessages(dst, r, group, MessagesQuery{Query: q, Reacted: true})
 	case fsm.QueryFollowing:
 		t, err := ReadThread(r, group, ThreadQuery(q))
 		if err != nil {

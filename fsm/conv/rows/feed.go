@@ -57,6 +57,7 @@ type Mark struct {
 
 	// These fields require feature level 9.
 	Own      OwnMessages
+	Reacted  ReactedMessages
 	EmailAll bool // email notices cover every message of this group conversation, as they do in a direct one
 
 	Changed bool // in memory only: the row has to be rewritten
@@ -72,7 +73,8 @@ func (k *Mark) walk(c *flat.Codec) {
 	flat.Uint(c, &k.MutedUntil)
 	flat.Uint(c, &k.Wrote)
 	hasThreads := k.Behind || k.LiftedMS != 0
-	ofLaterLevel := k.Skipped || k.Own != "" || k.EmailAll
+	hasLists := k.Own != "" || k.Reacted != ""
+	ofLaterLevel := k.Skipped || hasLists || k.EmailAll
 	extended := k.Notify != chat.NotifyDefault || hasThreads || ofLaterLevel
 	if c.More(k.Left.Seq != 0 || extended) {
 		k.Left.walk(c)
@@ -87,9 +89,13 @@ func (k *Mark) walk(c *flat.Codec) {
 		flat.Uint(c, &k.Confirmed.Read)
 		flat.Uint(c, &k.Confirmed.Delivered)
 	}
-	if c.More(k.Own != "") {
+	if c.More(hasLists) {
 		flat.Str(c, (*string)(&k.Own), ownBytesMax)
 		c.Require(len(k.Own)%ownBlockBytes == 0)
+	}
+	if c.More(k.Reacted != "") {
+		flat.Str(c, (*string)(&k.Reacted), ReactedMax*reactedItemBytes)
+		c.Require(len(k.Reacted)%reactedItemBytes == 0)
 	}
 }
 

@@ -67,6 +67,9 @@ func (v *verifier) marks() (count int, err error) {
 		if err := v.numbers(id, rows.HeadInfo{Seq: k.Read, MsgNo: k.ReadNo}, false); err != nil {
 			return 0, err
 		}
+		if k.Reacted.Latest() > v.at.Seq {
+			return 0, v.broken("a read state row lists a reaction that does not exist", "user", id)
+		}
 		if k.Own.After(k.ReadNo) != k.Own || k.Own.Latest() > v.at.MsgNo {
 			return 0, v.broken("a read state row lists an own message that is read or does not exist", "user", id)
 		}

@@ -18,17 +18,21 @@ const (
 	earlierTexts = ".page-content > .hits button > :last-child"
 )
 
-// TestInbox works through the Mentions page. Each part has a channel of its own, and leaves the inbox empty.
+// TestInbox works through the Mentions page. Each part has a channel of its own, and leaves the inbox empty. Ann has blocked cy.
 func TestInbox(t *testing.T) {
 	t.Parallel()
 	c, _, ann := withAnn(t)
 	bob := program(t, c, "bob")
 	defer func() { _ = bob.Close() }()
+	sendJSON(t, c, c.Nodes[0], http.MethodPatch, "ann", "/v1/feed/d~ann~cy", id(1), map[string]bool{"blocked": true})
 	call[bool](ann, "press", mentionsLink, "")
 	for _, tt := range []struct {
 		conv chat.ConvID
 		run  func(writer)
-	}{{"one-by-one", inboxOneByOne}, {"kinds", inboxKinds}, {"replies", inboxReplies}, {"backlog", inboxBacklog}} {
+	}{
+		{"one-by-one", inboxOneByOne}, {"kinds", inboxKinds}, {"replies", inboxReplies}, {"backlog", inboxBacklog},
+		{"reactions", inboxReactions},
+	} {
 		ok := t.Run(string(tt.conv), func(t *testing.T) {
 			w := writer{within(t, ann), c, bob, tt.conv}
 			w.createsChannel()
@@ -83,7 +87,6 @@ func inboxKinds(w writer) {
 	phone, cy := program(w.t, w.cluster, "ann"), program(w.t, w.cluster, "cy")
 	defer func() { _, _ = phone.Close(), cy.Close() }()
 	w.must(nil, phone.Mute(ctx, w.conv, time.Now().Add(time.Hour)))
-	sendJSON(w.t, w.cluster, w.cluster.Nodes[0], http.MethodPatch, "ann", "/v1/feed/d~ann~cy", id(1), map[string]bool{"blocked": true})
 	w.addsUserGroup()
 	sendAs(w.t, cy, client.Message{Conv: w.conv, Text: "blocked", Mentions: []chat.UserID{"ann"}})
 	sendAs(w.t, w.bob, client.Message{Conv: w.conv, Text: "here", Everyone: chat.EveryoneHere})
@@ -119,6 +122,37 @@ func inboxReplies(w writer) {
 	call[string](w.person, "says", ".side .msg", "answer")
 	w.expects(".inbox [data-item]", `e.matches(".fresh")`, "false") // it keeps its place while it is open
 	call[bool](w.person, "press", ".side .shut", "")
+}
+
+// inboxReactions: ann's messages with reactions are listed without a count, except for deleted ones and those of cy.
+func inboxReactions(w writer) {
+	ctx := w.t.Context()
+	phone, cy := program(w.t, w.cluster, "ann"), program(w.t, w.cluster, "cy")
+	defer func() { _, _ = phone.Close(), cy.Close() }()
+	reactTo := func(text string, by *client.Client) chat.Seq {
+		seq := sendAs(w.t, phone, client.Message{Conv: w.conv, Text: text})
+		w.must(by.AddReaction(ctx, w.conv, seq, "🎉"))
+		return seq
+	}
+	reactTo("older", w.bob)
+	reactTo("by cy", cy)
+	deleted := reactTo("deleted", w.bob)
+	reactTo("newer", w.bob)
+	w.expects(inboxTexts, "text(e)", "newer|deleted|older")
+	w.must(phone.Erase(ctx, w.conv, deleted))
+	w.expects(inboxTexts, "text(e)", "newer|older")
+	w.expects(".inbox .kind, .inbox .line b", "text(e)", "🎉 1|bob|🎉 1|bob")
+	w.expects(inboxTotal, "text(e)", "")
+	accessible(w.person)
+
+	call[bool](w.person, "press", ".fresh:first-child .mark-item", "")
+	w.expects(inboxTexts, "text(e)", "older")
+	w.reload()
+	w.expects(inboxTexts, "text(e)", "older")
+	call[bool](w.person, "press", ".main-page .bar .btn", "Mark all as read")
+	call[bool](w.person, "press", "dialog button", "Mark all as read")
+	w.expects(inboxTexts, "text(e)", "")
+	call[bool](w.person, "gone", ".main-page .bar .btn")
 }
 
 // receivesMany sends numbered copies of a message.

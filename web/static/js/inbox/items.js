@@ -71,7 +71,10 @@ async function readReplies(client, { conv, read }, latest) {
   return { entries: entries.filter(isUnread), upTo };
 }
 
-/** A mention that also appears in the main timeline is an item of its own. @param {string} conv @param {Replies} thread @param {number[]} mentions @returns {Item[]} */
+/**
+ * A mention that also appears in the main timeline is an item of its own.
+ * @param {string} conv @param {Replies} thread @param {number[]} mentions @returns {Item[]}
+ */
 function itemOfThread(conv, { entries, upTo }, mentions) {
   const replies = entries.filter(({ seq, only }) => only || !mentions.includes(seq));
   const messages = replies.filter(({ seq }, i) => mentions.includes(seq) || i === replies.length - 1);
@@ -117,11 +120,18 @@ export async function markItems(client, row, items) {
   await Promise.all([mention && markTimeline(client, row, mention.seq), ...threads]);
 }
 
-/** Marks everything that a row counts as a mention or reply as read. The messages after the last mention stay unread. @param {Client} client @param {FeedRow} row */
+/**
+ * Marks the reactions to one of the user's messages as read, or to all without `target`.
+ * @param {Client} client @param {FeedRow} row @param {number} [target]
+ */
+export const markReactions = (client, { conv, reacted }, target) => client.request({ type: "mark_reactions", conv, read: reacted, target });
+
+/** Marks a row's mentions, replies and reactions as read. The messages after the last mention stay unread. @param {Client} client @param {FeedRow} row */
 export async function markAllItems(client, row) {
   if (row.mentions) {
     const { seqs } = await mentionsIn(client, row.conv, { limit: hitsPerPage });
     await markTimeline(client, row, seqs.find((seq) => seq <= row.head && seq > row.read) ?? row.head);
   }
   if (row.answer) await markThread(client, row.conv, row.head);
+  if (row.reacted) await markReactions(client, row);
 }

@@ -10,7 +10,10 @@ import { pageEntries, readPage } from "../../sdk/state/history.js";
 const mentionsMax = 10; // among which one to show is looked for
 const hereFor = 300_000; // ms; an older @here was for those who were there then
 
-/** Whether a new entry has added an unread mention. If that entry is an edit, the mention is in an older message. @param {FeedRow} row @param {FeedRow} [old] */
+/**
+ * Whether a new entry has added an unread mention. If that entry is an edit, the mention is in an older message.
+ * @param {FeedRow} row @param {FeedRow} [old]
+ */
 const gainedMention = (row, old) => !!old && row.head > old.head && (row.mentions ?? 0) > (old.mentions ?? 0) && row.read >= old.read;
 
 /** Whether a row has a message or a mention that the `old` one lacks. @param {FeedRow} row @param {FeedRow} [old] */

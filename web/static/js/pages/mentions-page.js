@@ -1,9 +1,10 @@
-// The inbox: the unread mentions and replies in followed threads by conversation, above the mentions that the user has read.
-import { html, useEffect, useLayoutEffect, useRef, useState } from "../ui/view.js";
+// The inbox: the unread mentions and replies in followed threads by conversation, then the unread reactions, then the read mentions.
+import { html, useEffect, useRef, useState } from "../ui/view.js";
 import { addressedOf, addressedTotalOf } from "../../sdk/notify.js";
 import { t } from "../i18n/translate.js";
 import { InboxGroup } from "../inbox/group.js";
 import { markAllItems } from "../inbox/items.js";
+import { UnreadReactions } from "../inbox/reactions.js";
 import { InboxStore, otherChangesEvery } from "../inbox/store.js";
 import { useChanges } from "../lib/observable.js";
 import { keyOfHit, SearchResults } from "../search/results.js";
@@ -33,23 +34,21 @@ function useStore(model, rows, paused) {
   return store;
 }
 
-/**
- * When a button that marks items has disappeared with them, focuses the one that has taken its place. Returns the function that is told
- * about a press.
- * @param {{current: any}} list
- */
-function useFocusSuccessor(list) {
-  const pressed = useRef();
-  const buttons = () => [...(list.current?.querySelectorAll(".mark-item") ?? [])];
-  useLayoutEffect(() => {
-    const { button, page, index } = pressed.current ?? {};
-    if (!button || button.isConnected) return;
-    pressed.current = undefined;
-    (buttons()[index] ?? buttons().at(-1) ?? page.querySelector("h2")).focus();
-  });
-  return (/** @type {Element} */ button) => {
+/** When a pressed button has disappeared with its items, focuses the one that has taken its place. Returns the function that is told of a press. */
+function useFocusSuccessor() {
+  const observer = useRef();
+  useEffect(() => () => observer.current?.disconnect(), []);
+  return (/** @type {any} */ button) => {
+    const page = button.closest(".main-page");
+    const buttons = () => [...page.querySelectorAll(".mark-item")];
     const index = buttons().filter((other) => other.compareDocumentPosition(button) & Node.DOCUMENT_POSITION_FOLLOWING).length;
-    pressed.current = { button, index, page: button.closest(".main-page") };
+    observer.current?.disconnect();
+    observer.current = new MutationObserver(() => {
+      if (button.isConnected) return;
+      observer.current.disconnect();
+      (buttons()[index] ?? buttons().at(-1) ?? page.querySelector("h2")).focus();
+    });
+    observer.current.observe(page, { childList: true, subtree: true });
   };
 }
 
@@ -63,8 +62,9 @@ function MarkAll({ model, rows, onClose }) {
     }
     if (failures.length) throw failures[0];
   };
+  const total = addressedTotalOf(rows);
   return html`<${FormDialog} title=${t("inbox.markAllTitle")} button=${t("unread.markAll")} run=${run} onClose=${onClose}>
-    <p class="soft">${t("inbox.markAllWarning", { number: addressedTotalOf(rows) })}</p><//>`;
+    ${total > 0 && html`<p class="soft">${t("inbox.markAllWarning", { number: total })}</p>`}<//>`;
 }
 
 /** The mentions that the user has read. @param {Pick<PageProps, "model" | "open" | "selected"> & {store: InboxStore, total: number, omit?: string}} props */
@@ -100,20 +100,22 @@ export function MentionsPage({ model, place, go, open, selected }) {
   const shown = rooms.slice(0, extent);
   // While all are marked, each conversation would make room for another one, whose items would be loaded only to disappear.
   const store = useStore(model, shown.map(({ row }) => row).filter(addressedOf), !!marking);
-  const list = useRef();
-  const onMarked = useFocusSuccessor(list);
+  const onMarked = useFocusSuccessor();
 
   const coversOthers = shown.some(({ row }) => row.mentions && row.unread > 1);
   const known = model.loaded || model.status.interrupted;
-  const action = total > 0 && html`<button class="btn s" onClick=${() => setMarking(waiting.map(({ row }) => row))}>${t("unread.markAll")}</button>`;
+  const rows = model.list().map(({ row }) => row);
+  const markable = rows.filter((row) => addressedOf(row) || row.reacted);
+  const action = markable.length > 0 && html`<button class="btn s" onClick=${() => setMarking(markable)}>${t("unread.markAll")}</button>`;
   return html`<${Page} model=${model} place=${place} selected=${selected} title=${t("list.filterMentions")} action=${action}
     sub=${total > 0 ? t("conversation.newCount", { count: total }) : ""} onClose=${() => go("/")}>
     ${coversOthers && html`<p class="soft scope-note">${t("inbox.coversEarlier")}</p>`}
     ${shown.length > 0
-      ? html`<ol class="inbox" ref=${list}>${shown.map((room) =>
+      ? html`<ol class="inbox">${shown.map((room) =>
         html`<${InboxGroup} key=${room.id} ...${{ model, room, store, selected, onMarked }} open=${pick} />`)}</ol>`
       : html`<div class="inbox-empty"><${EmptyPage} icon="check" text=${known ? t("inbox.empty") : t("common.loading")} /></div>`}
     ${rooms.length > extent && html`<button class="btn bare" onClick=${() => setExtent(extent + groupsMore)}>${t("common.showMore")}</button>`}
+    <${UnreadReactions} ...${{ model, open, selected, onMarked }} rows=${rows.filter(({ reacted }) => reacted)} />
     <${Earlier} ...${{ model, store, total, open, selected }} omit=${held ? selected : undefined} />
     ${marking && html`<${MarkAll} model=${model} rows=${marking} onClose=${() => setMarking(null)} />`}<//>`;
 }
