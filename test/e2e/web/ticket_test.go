@@ -131,6 +131,12 @@ func TestTicket(t *testing.T) {
 	call[bool](amy, "gone", ".system, .choices button:not([aria-disabled])")
 	accessibleFrame(amy)
 	page.shot("ticket closed")
+
+	// With a title and no status, it is a group chat.
+	_, err = s.dan.Alter(t.Context(), "ticket", client.Changes{Title: new("Book club"), Data: `{"status":null}`})
+	noError(t, err)
+	page.reload()
+	call[string](page.chatFrame(), "says", ".system", "removed")
 }
 
 // TestSiteControlsTheChat uses the site's own launcher, and navigates as Turbo does to a page with an inline chat and back.

@@ -11,8 +11,11 @@ import { options } from "./host.js";
  * thread, where no agent would look, and the desk's housekeeping is hidden.
  */
 export class EmbeddedRoom extends Room {
+  /** Unless the site says which it is, a conversation with a title is a group chat, as long as no desk has given it a status. */
   get ticket() {
-    return options.mode ? options.mode === "support" : (this.row.kind ?? this.info?.kind) !== "channel";
+    if (options.mode) return options.mode === "support";
+    const { row, info } = this;
+    return (row.kind ?? info?.kind) !== "channel" && (!(row.title ?? info?.title) || ["open", "closed"].includes(info?.data?.status));
   }
 
   /** Whether the desk has closed the ticket, as docs/guides/support-desk.md describes. */
