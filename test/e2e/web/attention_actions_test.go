@@ -226,8 +226,8 @@ func (d *day) markAsRead() {
 
 // markItem marks the first item of the inbox as read. That covers its thread, or the earlier messages that are not items themselves.
 func (d *day) markItem() {
-	const first = ".inbox-group:first-child .fresh:first-child"
-	d.burst(d.room, 0) // the conversation may hide only direct messages, which are not in the inbox
+	const first = ".inbox .fresh:has(.mark-item)"
+	d.burst(d.rooms[0], 0) // the current conversation may be a direct one, whose mentions have no check mark
 	d.awaitPageAlerts()
 	d.gadget.navigate("/#mentions")
 	item := d.ledger.Named(messageName.FindString(call[string](d.gadget.person, "says", first+" .excerpt", "")))

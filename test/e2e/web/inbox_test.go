@@ -31,7 +31,7 @@ func TestInbox(t *testing.T) {
 		run  func(writer)
 	}{
 		{"one-by-one", inboxOneByOne}, {"kinds", inboxKinds}, {"replies", inboxReplies}, {"backlog", inboxBacklog},
-		{"reactions", inboxReactions},
+		{"reactions", inboxReactions}, {"direct", inboxDirect},
 	} {
 		ok := t.Run(string(tt.conv), func(t *testing.T) {
 			w := writer{within(t, ann), c, bob, tt.conv}
@@ -79,6 +79,20 @@ func inboxOneByOne(w writer) {
 	w.clicks(unreadLink)
 	w.expects(".unread-groups .text", "text(e)", "chatter")
 	w.clicks(mentionsLink)
+}
+
+// inboxDirect: a check mark would also cover the direct messages before a mention, which the inbox does not show.
+func inboxDirect(w writer) {
+	w.must(w.bob.Create(w.t.Context(), client.Conversation{Kind: chat.Direct, To: "ann"}))
+	w.conv = chat.DirectID("ann", "bob")
+	sendAs(w.t, w.bob, client.Message{Conv: w.conv, Text: "urgent"})
+	w.mentionsAnn("@ann مرحبا", 0)
+	w.mentionsAnn("by the way", 0)
+	w.expects(inboxTexts, "e.dir", "rtl|ltr")
+	call[bool](w.person, "gone", ".mark-item, .inbox-group header button")
+	call[bool](w.person, "press", ".inbox .fresh button", "")
+	w.expects(inboxTotal, "text(e)", "")
+	call[bool](w.person, "press", ".side .shut", "")
 }
 
 // inboxKinds: in a muted channel, the inbox has exactly what the count includes.

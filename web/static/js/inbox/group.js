@@ -5,7 +5,7 @@ import { addressedOf } from "../../sdk/notify.js";
 import { errorText } from "../i18n/error-text.js";
 import { t } from "../i18n/translate.js";
 import { since } from "../lib/format.js";
-import { inOneLine } from "../messages/markdown.js";
+import { directionOfLine, inOneLine } from "../messages/markdown.js";
 import { isBlocked } from "../notifications/news.js";
 import { Problem } from "../pages/page.js";
 import { addressOf } from "../shell/links.js";
@@ -18,11 +18,19 @@ import { inOrder, isSeparable, lastOf, markAllItems } from "./items.js";
 /** @import { Item } from "./items.js" */
 /** @typedef {Pick<PageProps, "model" | "open" | "selected">} Shared */
 
+const excerptLength = 200; // where `inOneLine` cuts
+
+/** @param {{message: Noted}} props */
+export function Excerpt({ message }) {
+  const line = inOneLine(message);
+  return html`<span class="excerpt" dir=${directionOfLine(line)}>${line}${line.length >= excerptLength && "…"}</span>`;
+}
+
 /** @param {{model: PageProps["model"], message: Noted}} props */
 const Message = ({ model, message }) => html`
   <span class="line"><b class="cut" dir="auto" translate="no">${model.people.name(message.sender)}</b>
     <time class="soft num">${since(writtenAt(message))}</time></span>
-  <span class="excerpt" dir="auto">${isBlocked(model, message.sender) ? html`<i>${t("thread.blockedMessage")}</i>` : inOneLine(message)}</span>`;
+  ${isBlocked(model, message.sender) ? html`<i class="excerpt">${t("thread.blockedMessage")}</i>` : html`<${Excerpt} message=${message} />`}`;
 
 /** @param {Shared & {item: Item, unread: boolean, onMark?: (event: Event) => void}} props */
 function ItemRow({ model, open, selected, item, unread, onMark }) {
@@ -57,15 +65,18 @@ export function InboxGroup({ model, room, store, open, selected, onMarked }) {
     onMarked(currentTarget);
     request().catch((error) => setFailure(errorText(error)));
   };
+  // Marking a mention also marks the messages before it, and in a direct conversation all of those are meant for the user.
+  const isMarkable = (/** @type {Item} */ item) => !room.direct || !!item.replies;
   const itemRow = (/** @type {Item} */ item) => {
     const isUnread = unread.includes(item);
-    const onMark = isUnread && isSeparable(item, unread) ? mark(() => store.mark(row, [item])) : undefined;
+    const onMark = isUnread && isMarkable(item) && isSeparable(item, unread) ? mark(() => store.mark(row, [item])) : undefined;
     return html`<${ItemRow} key=${item.key} ...${{ model, open, selected, item, onMark }} unread=${isUnread} />`;
   };
   const title = model.title(room);
   // The count must be able to reach zero even if none of its messages can be shown.
   const hasNothingToShow = count > 0 && loaded?.found === 0 && !loaded.error;
-  const markShown = hasNothingToShow ? mark(() => markAllItems(model.client, row)) : unread.length > 1 && mark(() => store.mark(row, unread));
+  const hasSeveral = unread.length > 1 && unread.every(isMarkable);
+  const markShown = hasNothingToShow ? mark(() => markAllItems(model.client, row)) : hasSeveral && mark(() => store.mark(row, unread));
   return html`<li class="inbox-group" aria-busy=${!loaded}>
     <header><h3 class="cut" dir="auto" translate="no">${title}</h3>
       ${room.private && html`<${Icon} name="lock" s label=${t("common.encrypted")} />`}

@@ -8,11 +8,12 @@ import { readPage } from "../../sdk/state/history.js";
 import { errorText } from "../i18n/error-text.js";
 import { isolated, t } from "../i18n/translate.js";
 import { count, listOf } from "../lib/format.js";
-import { inOneLine, withEmoji } from "../messages/markdown.js";
+import { withEmoji } from "../messages/markdown.js";
 import { isBlocked } from "../notifications/news.js";
 import { Problem } from "../pages/page.js";
 import { addressOf } from "../shell/links.js";
 import { IconButton } from "../ui/icon-button.js";
+import { Excerpt } from "./group.js";
 import { markReactions } from "./items.js";
 
 /** @import { FeedRow } from "../../sdk/index.js" */
@@ -79,7 +80,7 @@ function ReactedRow({ model, open, selected, item: { key, row, message, users },
       <span class="kind emoji-counts">${foldReactions(message.note?.reactions ?? []).map(reaction)}</span>
       <span class="line"><b class="cut" translate="no">${listOf(names)}</b>
         <span class="soft cut" dir="auto" translate="no">${model.title(room)}</span></span>
-      <span class="excerpt" dir="auto">${inOneLine(message)}</span></button>
+      <${Excerpt} message=${message} /></button>
     <${IconButton} class="tool mark-item" icon="check" s label=${t("notifications.markRead")} onClick=${onMark} /></li>`;
 }
 

@@ -22,6 +22,9 @@ export const withEmoji = (text, emoji) => weave(text, emoji, ({ view }) => view,
 /** Returns the direction of a message, or that of the page if it has no letters. @param {string} text @param {FindMarks} mentions */
 export const directionOf = (text, mentions) => textDirection(text, mentions(text)) ?? catalog.dir;
 
+/** Like `directionOf`, for an excerpt whose mentions are not known. @param {string} line */
+export const directionOfLine = (line) => directionOf(line.replace(/[@＠]\S+/g, ""), () => []);
+
 /** Summarizes a message in one line. */
 export function inOneLine(message) {
   if (isErased(message)) return t("messages.deleted");

@@ -3,7 +3,7 @@ import { writtenAt } from "../../sdk/index.js";
 import { blankSigns, weave } from "../../sdk/messages/blocks.js";
 import { t } from "../i18n/translate.js";
 import { since } from "../lib/format.js";
-import { inOneLine } from "../messages/markdown.js";
+import { directionOfLine, inOneLine } from "../messages/markdown.js";
 
 // The text of a search result, with what was looked for.
 function marked({ text, marks = [] }) {
@@ -26,7 +26,8 @@ export function SearchResults({ model, entries, where, selected, onPick, onMore,
     <span class="line"><b class="cut" dir="auto" translate="no">${model.people.name(entry.sender)}</b>
       ${where && html`<span class="soft cut grow" dir="auto">${model.titleOf(entry.type ? { conv: entry.conv } : entry)}</span>`}
       <time class="soft num">${since(entry.original_time ?? writtenAt(entry))}</time></span>
-    ${Summary ? html`<${Summary} entry=${entry} />` : html`<span dir="auto">${entry.type ? inOneLine(entry) : marked(entry)}</span>`}</button></li>`;
+    ${Summary ? html`<${Summary} entry=${entry} />`
+      : html`<span dir=${directionOfLine(entry.text ?? "")}>${entry.type ? inOneLine(entry) : marked(entry)}</span>`}</button></li>`;
   return html`<ol class="scroll hits">${entries.map(hit)}
     ${onMore && html`<li key="more"><button class="btn bare" onClick=${onMore}>${t("common.showMore")}</button></li>`}</ol>`;
 }
