@@ -113,7 +113,8 @@ func TestOwnMessagesForgetTheOldest(t *testing.T) {
 	for no := range chat.MsgNo(1000) {
 		own = own.With(1 + 100*no)
 	}
-	if len(own) > 512 || own.Latest() != 99_901 || own.After(99_900).Latest() != 99_901 || own.After(99_901) != "" {
+	keepsLatest := own.Latest() == 99_901 && own.After(99_900).Latest() == 99_901
+	if len(own) > 512 || !keepsLatest || own.After(99_901) != "" {
 		t.Errorf("the set has %d bytes, and ends with %d", len(own), own.Latest())
 	}
 }

@@ -88,8 +88,8 @@ func Answers(r fsm.Reader, p *Prefix, thread, from chat.Seq, reverse bool, most 
 // UnreadReply reports whether a reply after a follower's position in its thread is unread. It is not if it was imported, if the follower
 // sent it, or if they have read it in the conversation's main timeline.
 func UnreadReply(e *View, user chat.UserID, unreadInTimeline bool) bool {
-	own := string(e.Sender) == string(user)
-	return (e.ThreadOnly || unreadInTimeline) && !e.Imported() && !own
+	isNews := !e.Imported() && string(e.Sender) != string(user)
+	return isNews && (e.ThreadOnly || unreadInTimeline)
 }
 
 // Unread returns the latest unread reply that is not deleted, and the latest such reply that is thread-only. The parameter

@@ -226,13 +226,15 @@ func (d *day) markAsRead() {
 
 // markItem marks the first item of the inbox as read. That covers its thread, or the earlier messages that are not items themselves.
 func (d *day) markItem() {
-	const first = ".inbox .fresh:has(.mark-item)"
 	d.burst(d.rooms[0], 0) // the current conversation may be a direct one, whose mentions have no check mark
 	d.awaitPageAlerts()
 	d.gadget.navigate("/#mentions")
+	key := run[string](d.gadget.person, `person.until(() => document.querySelector(".inbox .fresh:has(.mark-item)")?.dataset.item)`)
+	first := "[data-item='" + key + "']"
 	item := d.ledger.Named(messageName.FindString(call[string](d.gadget.person, "says", first+" .excerpt", "")))
 	d.ledger.MarkedRead(func(m *check.Message) bool {
-		covered := item.Thread != 0 || m.Seq == item.Seq || m.Seq < item.Seq && m.Kind != check.Mention
+		precedes := m.Seq < item.Seq && m.Kind != check.Mention
+		covered := item.Thread != 0 || m.Seq == item.Seq || precedes
 		return m.Conv == item.Conv && m.Thread == item.Thread && covered
 	})
 	d.press(first+" .mark-item", "")
@@ -284,7 +286,10 @@ func (d *day) readOn() {
 		}
 		d.dwell()
 		run[bool](d.gadget.person, "attention.scroll()")
-		return d.thread == 0 && c.Unread == 0 || d.thread != 0 && c.Threads == 0
+		if d.thread != 0 {
+			return c.Threads == 0
+		}
+		return c.Unread == 0
 	})
 }
 
