@@ -4,8 +4,10 @@ package web
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"regexp"
 	"slices"
+	"testing"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
@@ -67,7 +69,8 @@ func (s attentionStep) String() string {
 	return s.name
 }
 
-func (d *day) shuffledSteps() (steps []attentionStep) {
+func shuffledSteps(t *testing.T, seed uint64) (steps []attentionStep) {
+	t.Helper()
 	for _, action := range attentionActions {
 		steps = append(steps, attentionStep{action, false})
 		if action.offline {
@@ -75,9 +78,12 @@ func (d *day) shuffledSteps() (steps []attentionStep) {
 		}
 	}
 	wanted, err := regexp.Compile(*attentionSteps)
-	d.must(nil, err)
+	noError(t, err)
 	steps = slices.DeleteFunc(steps, func(s attentionStep) bool { return !wanted.MatchString(s.String()) })
-	d.rand.Shuffle(len(steps), func(i, j int) { steps[i], steps[j] = steps[j], steps[i] })
+	if len(steps) == 0 {
+		t.Fatal("-attention-steps matches no step")
+	}
+	rand.New(rand.NewPCG(seed, days)).Shuffle(len(steps), func(i, j int) { steps[i], steps[j] = steps[j], steps[i] })
 	return steps
 }
 

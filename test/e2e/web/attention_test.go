@@ -29,11 +29,12 @@ var (
 
 const (
 	annsAddress = "ann@example.org"
+	days        = 3
 	burstEvery  = 5  // actions
 	padding     = 10 // messages before and after an addressed one, which keep it off the screen
 )
 
-// messageName finds the names that [day.say] puts into the texts.
+// messageName finds the names that [day.burst] puts into the texts.
 var messageName = regexp.MustCompile(`\bn\d+\b`)
 
 var addressed = []check.Kind{check.Direct, check.Mention, check.Reply}
@@ -41,10 +42,19 @@ var addressed = []check.Kind{check.Direct, check.Mention, check.Reply}
 // TestAttention checks the guarantee of docs/reference/attention.md. Ann does everything in attentionActions on a laptop or a phone, in a
 // seeded order, while bob hides messages for her among others. Her tablet gets push notifications, and her mailbox email notices.
 //
-// It is not parallel, because its many small steps would take minutes on a busy machine.
+// The steps mostly wait, so they are spread over several days that run at once. The test as a whole is not parallel, because it would take
+// minutes on a busy machine.
 func TestAttention(t *testing.T) {
-	d := newDay(t, *attentionSeed)
-	steps := d.shuffledSteps()
+	steps := shuffledSteps(t, *attentionSeed)
+	for i, share := range slices.Collect(slices.Chunk(steps, (len(steps)+days-1)/days)) {
+		t.Run(fmt.Sprint("day", i), func(t *testing.T) {
+			t.Parallel()
+			newDay(t, rand.New(rand.NewPCG(*attentionSeed, uint64(i)))).play(share)
+		})
+	}
+}
+
+func (d *day) play(steps []attentionStep) {
 	for i, step := range steps {
 		if i%burstEvery == 0 {
 			d.burstEverywhere()
@@ -60,7 +70,7 @@ func TestAttention(t *testing.T) {
 	d.gadgets = nil
 	for _, room := range d.rooms {
 		d.burst(room, 0)
-		d.must(d.tablet.Send(t.Context(), client.Message{Conv: room.id, Text: "on my way", KeepUnread: true}))
+		d.must(d.tablet.Send(d.Context(), client.Message{Conv: room.id, Text: "on my way", KeepUnread: true}))
 	}
 	d.checkRows()
 	d.awaitAlerts("push", addressed...)
@@ -76,7 +86,7 @@ type attentionRoom struct {
 	muted bool
 }
 
-// day is the state of [TestAttention].
+// day is the state of a part of [TestAttention], which has a node of its own.
 type day struct {
 	*testing.T
 	rand    *rand.Rand
@@ -95,9 +105,9 @@ type day struct {
 	names, batches, pushes, mails int // how many there have been
 }
 
-func newDay(t *testing.T, seed uint64) *day {
+func newDay(t *testing.T, random *rand.Rand) *day {
 	t.Helper()
-	d := &day{T: t, rand: rand.New(rand.NewPCG(seed, 0)), push: pushtest.New(t), smtp: mailpit.Start(t)}
+	d := &day{T: t, rand: random, push: pushtest.New(t), smtp: mailpit.Start(t)}
 	c := clustertest.New(t, clustertest.Config{Groups: 1, Args: []string{"--auth-registration=open", "--push-allow=127.0.0.1", "--email-notice-delay=1s"}})
 	n := c.Add(t)
 	n.Setenv("SSL_CERT_FILE", d.push.CertFile(t))

@@ -90,9 +90,11 @@ func inboxDirect(w writer) {
 	w.mentionsAnn("by the way", 0)
 	w.expects(inboxTexts, "e.dir", "rtl|ltr")
 	call[bool](w.person, "gone", ".mark-item, .inbox-group header button")
-	call[bool](w.person, "press", ".inbox .fresh button", "")
+	call[bool](w.person, "press", ".inbox .fresh button", "by the way")
+	call[string](w.person, "says", ".msg", "urgent")
 	w.expects(inboxTotal, "text(e)", "")
-	call[bool](w.person, "press", ".side .shut", "")
+	w.clicks(unreadLink)
+	w.clicks(mentionsLink)
 }
 
 // inboxKinds: in a muted channel, the inbox has exactly what the count includes.

@@ -15,7 +15,7 @@ export class EmbeddedRoom extends Room {
   get ticket() {
     if (options.mode) return options.mode === "support";
     const { row, info } = this;
-    return (row.kind ?? info?.kind) !== "channel" && (!(row.title ?? info?.title) || ["open", "closed"].includes(info?.data?.status));
+    return (row.kind ?? info?.kind) !== "channel" && (!(row.title ?? info?.title) || ["open", "closed"].includes(String(info?.data?.status)));
   }
 
   /** Whether the desk has closed the ticket, as docs/guides/support-desk.md describes. */
