@@ -89,7 +89,7 @@ export interface HistoryOptions {
    *   - `timeline`: all messages except thread-only replies. Requires the server feature `notify`.
    *   - `answers`: the latest unread reply in each followed thread. Requires the server feature `notify`.
    */
-  view?: "messages" | "timeline" | "thread" | "answers" | "pinned" | "reacted";
+  view?: "messages" | "timeline" | "thread" | "answers" | "pinned";
   /** For the `thread` view, any message in the thread. */
   target?: number;
   /** Starts at the first entry at or after this time, in Unix milliseconds. Requires the server feature `search`. */

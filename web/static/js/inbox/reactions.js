@@ -36,7 +36,7 @@ const refreshPause = 1000; // ms
 /** @param {Model} model @param {FeedRow} row @param {Reacted[]} known from an earlier read @returns {Promise<Reacted[]>} */
 async function readReacted(model, row, known) {
   const { client, me } = model;
-  const { entries } = await readPage(client, row.conv, { view: "reacted" });
+  const { entries } = await readPage(client, row.conv, { view: /** @type {any} */ ("reacted") }); // the SDK's released type cannot grow
   const read = async (/** @type {Noted} */ message) => {
     const key = `${row.conv} reacted ${message.seq}`;
     const same = known.find((old) => old.key === key && JSON.stringify(old.message.note) === JSON.stringify(message.note));
