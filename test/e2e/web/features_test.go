@@ -137,7 +137,7 @@ func pin(s scene) {
 
 func mention(s scene) {
 	call[bool](s.ann, "press", mentionsLink, "")
-	call[string](s.ann, "says", ".main-page", "No mentions yet")
+	call[string](s.ann, "says", ".main-page", "No new mentions or replies")
 	call[bool](s.bob, "write", "@ann, **who** else comes?")
 	call[string](s.ann, "says", ".hits", "@ann, who else comes?")
 	call[bool](s.bob, "write", "@ann, or only us?")
