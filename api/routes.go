@@ -132,7 +132,7 @@ func (s *Server) accountRoutes() {
 	s.route(getHead, "/v1/workspace", authz.Anyone, s.workspace) // the sign-in page shows the name and the logo
 	s.route(getHead, logoPath, authz.Anyone, s.logo, "v")
 	s.custom("GET HEAD POST", push.UnsubscribePath+":token", authz.Anyone, s.steps(s.unsubscribe)) // logs, metrics and traces contain only this pattern
-	s.custom("GET HEAD POST", account.VisitorConfirmPath, authz.Anyone, s.steps(s.confirmVisitorAddress))
+	s.custom("GET HEAD POST", account.VisitorConfirmPath, authz.Anyone, s.steps(s.confirmVisitorAddress), "locale")
 
 	s.route(getHead, "/v1/me", authz.SignedIn(authz.Allowed), s.me)
 	s.route("POST", "/v1/unregister", authz.Account(authz.Allowed), withBody(s.unregister))

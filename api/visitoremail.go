@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"net/http"
 
 	"github.com/chatnode/chatnode/chat"
@@ -29,7 +30,7 @@ func (s *Server) requestVisitorAddress(c *call, body visitorAddressRequest) erro
 
 // confirmVisitorAddress serves the link that confirms a visitor's address. Only POST changes anything, because mail scanners open links.
 func (s *Server) confirmVisitorAddress(c *call) error {
-	r, p := c.Request(), locales.NewPrinter(c.browserLanguage())
+	r, p := c.Request(), locales.NewPrinter(cmp.Or(c.QueryParam("locale"), c.browserLanguage()))
 	if r.Method != http.MethodPost {
 		const takeToken = `document.querySelector("button").value = location.hash.slice(1)`
 		return c.linkPage(http.StatusOK, linkPage{P: p, Title: "mail.visitorAsk", Text: "mail.visitorEffect", Button: "mail.verifyButton", Script: takeToken})

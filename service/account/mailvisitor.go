@@ -13,7 +13,8 @@ import (
 	"github.com/chatnode/chatnode/web/locales"
 )
 
-// VisitorConfirmPath is the page on which a visitor confirms their address. The link's token is in the fragment.
+// VisitorConfirmPath is the page on which a visitor confirms their address. The link's token is in the fragment, which the server does
+// not see before the visitor confirms, so the query parameter `locale` repeats the chat's language.
 const VisitorConfirmPath = "/v1/email/visitor"
 
 const pageBytesMax = 500
@@ -53,6 +54,9 @@ func (s *Mail) RequestVisitorAddress(ctx context.Context, who auth.Principal, r 
 	if r.To, err = s.checkRecipient(r.To); err != nil {
 		return err
 	}
+	if !email.HasTopLevelDomain(r.To) { // unlike an account's address, a visitor's is never on an internal host
+		return errInvalidAddress(nil)
+	}
 	m, err := s.mailbox(ctx, who.User)
 	if err != nil {
 		return err
@@ -70,7 +74,7 @@ func (s *Mail) RequestVisitorAddress(ctx context.Context, who auth.Principal, r 
 	token := s.deps.Secret().SignValue(kindVisitor, s.deps.Cluster, fsm.Write(nil, link))
 	return s.send(ctx, who.User, email.Message{
 		To: r.To, Locale: p.Language(), Subject: p.Text("mail.verifySubject", values), Paragraphs: []string{p.Text("mail.visitorBody", values)},
-		Button: email.Link{Label: p.Text("mail.verifyButton", nil), URL: s.deps.Mailer.Link(VisitorConfirmPath + "#" + token)},
+		Button: email.Link{Label: p.Text("mail.verifyButton", nil), URL: s.deps.Mailer.Link(VisitorConfirmPath + "?locale=" + p.Language() + "#" + token)},
 		Footer: []string{p.Text("mail.visitorFooter", nil)},
 	})
 }

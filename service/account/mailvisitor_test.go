@@ -98,3 +98,16 @@ func TestVisitorAddressEndsWithTrust(t *testing.T) {
 		m.wantVisitorAddress("visitor", "")
 	}
 }
+
+func TestVisitorAddressWithTypingErrors(t *testing.T) {
+	m := openMailing(t)
+	m.openTicket("visitor")
+	for _, to := range []string{"ann@example", "ann.b@example", "ann@example.", "ann@example.o", "ann@example,org", "ann@example..org", "ann @example.org"} {
+		err := m.askAsVisitor("visitor", to)
+		if reason, _ := chat.ReasonOf(err); reason != chat.ReasonEmailInvalid {
+			t.Errorf("%q: got %v, want an invalid address", to, err)
+		}
+	}
+	m.want(chat.OK, m.askAsVisitor("visitor", "Ann@Example.ORG"))
+	m.nextLink("ann@example.org")
+}

@@ -30,6 +30,14 @@ func ParseAddress(s string) (string, error) {
 	return s, nil
 }
 
+// HasTopLevelDomain reports whether a valid address ends like one on the internet. It does not for the typing error ann@example.
+func HasTopLevelDomain(address string) bool {
+	ascii, _ := ParseAddress(address) // "" if it is invalid
+	_, domain, _ := strings.Cut(ascii, "@")
+	dot := strings.LastIndexByte(domain, '.')
+	return dot > 0 && len(domain[dot+1:]) >= 2
+}
+
 func isBareAddress(s string) bool {
 	// Some mail servers decode an encoded-word in an address, and so deliver to another mailbox than the one that is being verified.
 	if len(s) > addressBytesMax || strings.Contains(s, "=?") || strings.ContainsFunc(s, func(r rune) bool { return !unicode.IsPrint(r) }) {

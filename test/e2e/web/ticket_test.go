@@ -204,6 +204,32 @@ func TestScriptTagOutlastsOutagesButNotASignOut(t *testing.T) {
 	call[string](page.chatFrame(), "says", "[role=alert]", "not available")
 }
 
+// TestVisitorConfirmsInTheLanguageOfTheChat mistypes the address in a German chat, and opens the link twice in an English browser, with
+// the tracking parameter that some mail providers add.
+func TestVisitorConfirmsInTheLanguageOfTheChat(t *testing.T) {
+	t.Parallel()
+	browser, smtp := fullChromium(t), mailpit.Start(t)
+	s := startTicketSite(t, time.Hour, smtp)
+	sendAs(t, s.dan, client.Message{Conv: "ticket", Text: "Hallo"})
+	page := open(browser, t, s.url+"/", laptop())
+	run[any](page, `document.documentElement.lang = "de"; chatnode.open()`)
+	amy := page.chatFrame()
+	call[bool](amy, "press", ".ticket-notice button", "")
+	call[bool](amy, "fill", "#visitor-email", "amy@example")
+	call[bool](amy, "key", "#visitor-email", "Enter")
+	call[string](amy, "says", "dialog [role=alert]", "gültige E-Mail-Adresse")
+	call[bool](amy, "fill", "#visitor-email", " Amy@Example.org ")
+	call[bool](amy, "key", "#visitor-email", "Enter")
+
+	link := strings.Replace(smtp.Next(t, "amy@example.org").Links[0], "#", "&utm_source=mail#", 1)
+	for range 2 {
+		mail := open(browser, t, link, phone())
+		call[string](mail, "says", "h1", "Antworten per E-Mail erhalten?")
+		mail.replaceDocument(`person.press("button")`)
+		call[string](mail, "says", "h1", "Deine Adresse ist bestätigt")
+	}
+}
+
 // TestVisitorGetsTheAnswerByEmail confirms the address on another device, leaves, and unsubscribes.
 func TestVisitorGetsTheAnswerByEmail(t *testing.T) {
 	t.Parallel()
