@@ -91,6 +91,7 @@ func (s *Server) messageRoutes() {
 	s.route(getHead, messagePath+"/follow", authz.Frame(wire.Follow), s.followState)
 	s.route("PUT", messagePath+"/follow", authz.Frame(wire.Follow), s.follow)
 	s.route("DELETE", messagePath+"/follow", authz.Frame(wire.Follow), s.unfollow)
+	s.route("PUT", messagePath+"/seen", authz.Frame(wire.MarkSeen), s.markSeen)
 	s.route("POST", messagePath+"/report", authz.Read(authz.Reads), withBody(s.report)) // a user who can only read must be able to report
 }
 

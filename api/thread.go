@@ -16,6 +16,8 @@ func (s *Server) follow(c *call) error { return s.ownThread(c, &wire.FollowReque
 
 func (s *Server) unfollow(c *call) error { return s.ownThread(c, &wire.UnfollowRequest{Target: c.seq}) }
 
+func (s *Server) markSeen(c *call) error { return s.ownThread(c, &wire.MarkSeenRequest{Target: c.seq}) }
+
 // markRead returns the handler of a request that marks replies or reactions as read.
 func (s *Server) markRead(request wire.Type) func(*call) error {
 	return func(c *call) error {

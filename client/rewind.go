@@ -193,8 +193,9 @@ func (c *Client) isOver(ctx context.Context) bool {
 // a request only sends on a channel, so that callback is safe to call with c.mu held.
 func namesEntries(req wire.Request) bool {
 	switch req.(type) {
-	case *wire.MarkRequest, *wire.MarkThreadRequest, *wire.FollowRequest, *wire.UnfollowRequest, *wire.EditRequest, *wire.EraseRequest,
-		*wire.ReactRequest, *wire.PinRequest, *wire.UnpinRequest, *wire.DropPreviewRequest, *wire.ClosePollRequest:
+	case *wire.MarkRequest, *wire.MarkThreadRequest, *wire.MarkReactionsRequest, *wire.MarkSeenRequest,
+		*wire.FollowRequest, *wire.UnfollowRequest, *wire.EditRequest, *wire.EraseRequest, *wire.ReactRequest,
+		*wire.PinRequest, *wire.UnpinRequest, *wire.DropPreviewRequest, *wire.ClosePollRequest:
 		return true
 	}
 	return false

@@ -214,6 +214,8 @@ var levelFeatures = map[Level][]FeatureArea{
 			"[list rows](../guides/conversations.md#conversation-list) that contain a short message completely",
 			"sending a message or adding a member [without marking anything as read](../reference/attention.md#writing-is-not-reading)",
 			"[unread reactions](../guides/messages.md#unread-reactions) to a user's own messages",
+			"[seeing a mention](../reference/attention.md#seen-messages) without reading the messages before it",
+			"counting unread replies that also appear in the main timeline",
 			"pressing a button without following its thread",
 			"[answers by email](../guides/support-desk.md#answers-by-email) for visitors",
 			"button presses that appear as a [visitor's answer](../guides/script-tag.md#tickets-and-group-chats)",

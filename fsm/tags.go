@@ -29,6 +29,7 @@ var (
 	TagCreatePrivate         = declare(31, Level3, keyed, adds)
 	TagMarkThread            = declare(40, Level3, keyed, advances)
 	TagMarkReactions         = declare(740, Level9, keyed, advances)
+	TagMarkSeen              = declare(741, Level9, keyed, advances)
 	TagSetNotify             = declare(41, Level3, keyed, overwritesSubjects(ByKey))
 	TagEmailAll              = declare(760, Level9, keyed, final)
 	TagVacate                = declare(42, Level3, keyed, versioned)

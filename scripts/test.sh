@@ -27,6 +27,8 @@ vm_packages=(./test/e2e/vm) # in the extended tier
 system_browser_tests='Firefox|WebKit|^TestPrivateEverywhere$'
 # This test of ./test/e2e/clients runs mypy, so it belongs to the linters.
 python_types_test='^TestPythonClientTypes$'
+# This test runs six browsers, so it has a step of its own.
+attention_test='^TestAttention$'
 
 # The short tests of these packages form the services tier. Most of them link the storage engine, which makes them slow to build.
 service_packages=(./{bench,cmd,node,service}/... ./export ./shard/{mover,placement})
@@ -242,7 +244,8 @@ integration() {
 }
 
 web() {
-	test_step chromium browser_test -p 2 -parallel 4 -skip "$system_browser_tests|$python_types_test" "${web_packages[@]}"
+	test_step chromium browser_test -p 2 -parallel 4 -skip "$system_browser_tests|$python_types_test|$attention_test" "${web_packages[@]}"
+	test_step attention browser_test -run "$attention_test" ./test/e2e/web
 }
 
 system() {

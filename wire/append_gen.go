@@ -590,6 +590,14 @@ func (v *MarkReactionsRequest) appendFields(dst []byte) []byte {
 	return dst
 }
 
+func (v *MarkSeenRequest) appendFields(dst []byte) []byte {
+	dst = append(dst, `,"conv":`...)
+	dst = AppendString(dst, string(v.Conv))
+	dst = append(dst, `,"target":`...)
+	dst = strconv.AppendUint(dst, uint64(v.Target), 10)
+	return dst
+}
+
 func (v *EditRequest) appendFields(dst []byte) []byte {
 	dst = append(dst, `,"conv":`...)
 	dst = AppendString(dst, string(v.Conv))
@@ -1782,6 +1790,10 @@ func appendFeedRow(dst []byte, v *FeedRow) []byte {
 		dst = append(dst, `,"threads":`...)
 		dst = strconv.AppendUint(dst, uint64(v.Threads), 10)
 	}
+	if v.Replies != 0 {
+		dst = append(dst, `,"replies":`...)
+		dst = strconv.AppendUint(dst, uint64(v.Replies), 10)
+	}
 	if v.Answer != 0 {
 		dst = append(dst, `,"answer":`...)
 		dst = strconv.AppendUint(dst, uint64(v.Answer), 10)
@@ -1793,6 +1805,14 @@ func appendFeedRow(dst []byte, v *FeedRow) []byte {
 	if v.Reacted != 0 {
 		dst = append(dst, `,"reacted":`...)
 		dst = strconv.AppendUint(dst, uint64(v.Reacted), 10)
+	}
+	if len(v.Seen) > 0 {
+		dst = append(dst, `,"seen":`...)
+		dst = append(dst, '[')
+		for items := v.Seen; len(items) > 0; items = items[1:] {
+			dst = append(strconv.AppendUint(dst, uint64(items[0]), 10), ',')
+		}
+		dst = closeList(dst)
 	}
 	if v.Notify != 0 {
 		dst = append(dst, `,"notify":`...)

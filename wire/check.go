@@ -355,6 +355,11 @@ func (v *MarkReactionsRequest) Check() error {
 }
 
 // Check implements [Request].
+func (v *MarkSeenRequest) Check() error {
+	return cmp.Or(v.Header.Check(), require(v.Target != 0, "target must be the sequence number of the message that was seen"))
+}
+
+// Check implements [Request].
 func (v *DeleteRequest) Check() error {
 	part := slices.ContainsFunc([]field{fTarget, fSeq, fBefore, fMembers, fChanges, fUsers}, v.stray.has)
 	return cmp.Or(v.checkChange(),

@@ -27,7 +27,7 @@ func document(t *testing.T) string {
 	if err != nil || len(pages) == 0 {
 		t.Fatalf("found no guides: %v", err)
 	}
-	for _, name := range []string{"websocket-api.md", "http-api.md", "errors.md", "limits.md"} {
+	for _, name := range []string{"websocket-api.md", "http-api.md", "errors.md", "limits.md", "attention.md"} {
 		pages = append(pages, "../docs/reference/"+name)
 	}
 	for _, page := range pages {

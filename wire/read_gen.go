@@ -588,6 +588,10 @@ func (d *Decoder) readFeedRow(name string, v *FeedRow) {
 			if o.once(d, fThreads) {
 				v.Threads = uint64(d.uint(key))
 			}
+		case "replies":
+			if o.once(d, fReplies) {
+				v.Replies = uint64(d.uint(key))
+			}
 		case "answer":
 			if o.once(d, fAnswer) {
 				v.Answer = chat.Seq(d.uint(key))
@@ -599,6 +603,13 @@ func (d *Decoder) readFeedRow(name string, v *FeedRow) {
 		case "reacted":
 			if o.once(d, fReacted) {
 				v.Reacted = chat.Seq(d.uint(key))
+			}
+		case "seen":
+			if o.once(d, fSeen) {
+				for l := d.list(key); d.item(&l, 100); {
+					i := grow(&v.Seen)
+					v.Seen[i] = chat.Seq(d.uint(key))
+				}
 			}
 		case "notify":
 			if o.once(d, fNotify) {
@@ -2488,6 +2499,17 @@ func (d *Decoder) readRequest(o *members, req Request) {
 			case "read":
 				if o.given(d, fRead) {
 					v.Read = chat.Seq(d.uint(key))
+				}
+				continue
+			}
+			d.requestHeader(o, &v.Header)
+		}
+	case *MarkSeenRequest:
+		for o.next(d) {
+			switch key := o.key; key {
+			case "target":
+				if o.given(d, fTarget) {
+					v.Target = chat.Seq(d.uint(key))
 				}
 				continue
 			}

@@ -104,6 +104,7 @@ const (
 	ScheduledChanged
 	ClosePoll
 	MarkReactions
+	MarkSeen
 )
 
 var typeNames = []string{
@@ -163,6 +164,7 @@ var typeNames = []string{
 	ScheduledChanged: "scheduled_changed",
 	ClosePoll:        "close_poll",
 	MarkReactions:    "mark_reactions",
+	MarkSeen:         "mark_seen",
 }
 
 func parseType(name string) Type {
@@ -279,6 +281,8 @@ func parseType(name string) Type {
 		return ClosePoll
 	case "mark_reactions":
 		return MarkReactions
+	case "mark_seen":
+		return MarkSeen
 	}
 	return Unknown
 }
@@ -327,6 +331,8 @@ func newRequest(t Type) Request {
 		return new(MarkThreadRequest)
 	case MarkReactions:
 		return new(MarkReactionsRequest)
+	case MarkSeen:
+		return new(MarkSeenRequest)
 	case Edit:
 		return new(EditRequest)
 	case Erase:
@@ -369,7 +375,7 @@ func newRequest(t Type) Request {
 
 // IsRequest reports whether clients send frames of this type.
 func (t Type) IsRequest() bool {
-	return t != Unknown && t < Welcome || t == ClosePoll || t == MarkReactions
+	return t != Unknown && t < Welcome || t == ClosePoll || t == MarkReactions || t == MarkSeen
 }
 
 // IsOwnSetting reports whether name is a personal conversation setting that a [SetRequest] can change.
@@ -661,6 +667,15 @@ type MarkReactionsRequest struct {
 
 // Type implements [Request].
 func (*MarkReactionsRequest) Type() Type { return MarkReactions }
+
+// MarkSeenRequest stops counting a message as a mention or an unread reply, without moving the read position. The server responds with marked.
+type MarkSeenRequest struct {
+	Header
+	Target chat.Seq // The sequence number of the message.
+}
+
+// Type implements [Request].
+func (*MarkSeenRequest) Type() Type { return MarkSeen }
 
 // EditRequest replaces the text of one of the user's own messages. The server responds with ack.
 type EditRequest struct {
@@ -1005,9 +1020,11 @@ type FeedRow struct {
 	Unread          uint64      // The number of unread messages.
 	Mentions        uint64      // The number of unread messages that mention the user.
 	Threads         uint64      // The number of followed threads that have unread thread-only replies.
+	Replies         uint64      // The number of followed threads with unread replies that neither threads nor mentions counts.
 	Answer          chat.Seq    // The sequence number of the latest unread reply in a followed thread.
 	Here            chat.Seq    // The sequence number of the latest unread @here message.
 	Reacted         chat.Seq    // The sequence number of the latest unread reaction to one of the user's messages, if the request set last.
+	Seen            []chat.Seq  // The messages after the read position that the user has marked as seen.
 	Notify          chat.Notify // The user's notification preference. Omitted if it is the default.
 	Members         uint64
 	Pinned          bool

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -64,7 +65,8 @@ func (w *worker) send(ctx context.Context, conv string, pick uint64, then func(e
 	}
 	body := text(w.rnd, w.l.cfg.TextBytesMax)
 	w.sent[conv]++
-	op := w.l.invoke(&check.Op{Kind: check.Append, Conv: conv, User: w.user, Device: device, MsgID: id.String(),
+	keepUnread := w.sent[conv]%3 == 0 && slices.Contains(w.cl.Welcome().Features, "keep_unread")
+	op := w.l.invoke(&check.Op{Kind: check.Append, Conv: conv, User: w.user, Device: device, MsgID: id.String(), KeepUnread: keepUnread,
 		N: w.sent[conv], Sum: messageSum(w.user, device, id.String(), body, answers)})
 	w.begin()
 	done := func(ack chat.Ack, err error) {
@@ -77,7 +79,7 @@ func (w *worker) send(ctx context.Context, conv string, pick uint64, then func(e
 			then(err)
 		}
 	}
-	m := client.Message{Conv: chat.ConvID(conv), Text: body, Target: chat.Seq(answers), ID: id}
+	m := client.Message{Conv: chat.ConvID(conv), Text: body, Target: chat.Seq(answers), ID: id, KeepUnread: keepUnread}
 	if pick%16 == 2 {
 		m.Mentions = []chat.UserID{auditor}
 	}

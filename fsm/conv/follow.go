@@ -152,11 +152,11 @@ func (m *Machine) markThread(c *MarkThread) (fsm.Result, error) {
 	}
 	for _, b := range threads {
 		// These replies moved the conversation up in the user's conversation list. Reading the replies must not move the conversation down again.
-		_, lifted, err := b.Unread(m.tx.W, &f.h.Prefix, f.user, f.mark.Read)
+		unread, err := b.Unread(m.tx.W, &f.h.Prefix, f.user, f.mark.Progress())
 		if err := cmp.Or(err, f.readTo(b, min(c.Read, f.h.Seq))); err != nil {
 			return res, err
 		}
-		f.mark.LiftedMS = max(f.mark.LiftedMS, lifted.TimeMS)
+		f.mark.LiftedMS = max(f.mark.LiftedMS, unread.ThreadOnly.TimeMS)
 	}
 	return res, f.changed()
 }
@@ -216,6 +216,14 @@ func (f *follower) changed() error {
 	f.m.markChanged(f.h, f.user, f.mark)
 	f.m.tellMark(f.h, f.user, f.mark)
 	return err
+}
+
+// changedPrivately is like changed, for a change that concerns neither threads nor receipts.
+func (f *follower) changedPrivately() {
+	f.m.markChanged(f.h, f.user, f.mark)
+	if f.m.tx.Feeds != nil {
+		f.m.tx.Feeds.Marked(f.m.tx.Index, f.h.ID, f.user, 0, 0)
+	}
 }
 
 // addFollower makes a user follow a thread from now on. It does nothing if the user is not a member. It ignores the limit on

@@ -309,7 +309,7 @@ func (m *Machine) readAll(h *hot, before chat.MsgNo) error {
 // allowedDuringImport lists the commands that append no entry to an existing conversation, and the deletion that abandons an import.
 var allowedDuringImport = []fsm.Tag{
 	fsm.TagImport, fsm.TagDelete, fsm.TagTrim, fsm.TagCreate, fsm.TagCreateWithPermissions,
-	fsm.TagMarks, fsm.TagSetMark, fsm.TagSetNotify, fsm.TagFollow, fsm.TagMarkThread, fsm.TagMarkReactions, fsm.TagIndexSenders,
+	fsm.TagMarks, fsm.TagSetMark, fsm.TagSetNotify, fsm.TagFollow, fsm.TagMarkThread, fsm.TagMarkReactions, fsm.TagMarkSeen, fsm.TagIndexSenders,
 }
 
 // rejectDuringImport rejects a command whose conversation is being imported. Its entry would have the current time, and older entries

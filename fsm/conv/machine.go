@@ -105,6 +105,7 @@ var rules = fsm.MustRules(
 	fsm.RuleOfPointer((*Machine).follow),
 	fsm.RuleOfPointer((*Machine).markThread),
 	fsm.RuleOfPointer((*Machine).markReactions),
+	fsm.RuleOfPointer((*Machine).markSeen),
 	fsm.RuleOfPointer((*Machine).act),
 	fsm.RuleOfPointer((*Machine).react),
 	fsm.RuleOfPointer((*Machine).revise),

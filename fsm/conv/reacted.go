@@ -55,14 +55,11 @@ func (r *reacting) tellAuthor(removed, added string) error {
 	return err
 }
 
-// setReacted stores a member's [rows.ReactedMessages], and updates the conversation list on their devices.
+// setReacted stores a member's [rows.ReactedMessages].
 func (f *follower) setReacted(reacted rows.ReactedMessages) {
 	if reacted == f.mark.Reacted {
 		return
 	}
 	f.mark.Reacted = reacted
-	f.m.markChanged(f.h, f.user, f.mark)
-	if f.m.tx.Feeds != nil {
-		f.m.tx.Feeds.Marked(f.m.tx.Index, f.h.ID, f.user, 0, 0)
-	}
+	f.changedPrivately()
 }

@@ -19,6 +19,7 @@ type Mark struct {
 	Notify          chat.Notify
 	LiftedMS        int64
 	Reacted         map[chat.Seq]chat.Seq // the latest unread reaction to each of the user's messages
+	Seen            []chat.Seq
 }
 
 // entryAdded updates the read positions for a new entry. The sender of a message and a new member have read everything.
@@ -203,7 +204,7 @@ func (m *Model) Feed(u chat.UserID) (feed []reads.FeedRow) {
 			Read: mark.Read, Delivered: mark.Delivered, MutedUntilMS: mark.MutedUntilMS, Card: card,
 		}
 		for _, e := range mentions {
-			if e.Conv == id && e.Seq > mark.Read && s.member() && !uncounted(c.Entries[e.Seq-1]) && c.Entries[e.Seq-1].Structure().Everyone != chat.EveryoneAll {
+			if e.Conv == id && mark.unseen(e.Seq) && s.member() && !uncounted(c.Entries[e.Seq-1]) && c.Entries[e.Seq-1].Structure().Everyone != chat.EveryoneAll {
 				row.Mentions++
 			}
 		}
@@ -228,7 +229,10 @@ func (m *Model) Feed(u chat.UserID) (feed []reads.FeedRow) {
 		row.Notify = mark.Notify
 		if s.member() {
 			c.attend(&row, u)
-			row.Reacted = mark.latestReaction()
+			row.Reacted, row.Seen = mark.latestReaction(), mark.seenMessages()
+		}
+		if s.member() && !c.archived() && m.level >= fsm.Level9 {
+			row.Replies = c.countReplies(id, u, mentions)
 		}
 		if s.member() && c.archived() {
 			row.ChannelArchived, row.Flags = true, row.Flags&^rows.Unread|rows.Hidden

@@ -1,7 +1,9 @@
 package fsmtest
 
 import (
+	"maps"
 	"math/rand/v2"
+	"slices"
 	"strings"
 
 	"github.com/chatnode/chatnode/chat"
@@ -229,4 +231,9 @@ func (g *Generator) NextAbout(m *Model) fsm.Command {
 	}
 	g.sent = append(g.sent, c)
 	return c
+}
+
+// Names are the conversations in order.
+func (m *Model) Names() []chat.ConvID {
+	return slices.Sorted(maps.Keys(m.Convs))
 }

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 
 	"github.com/chatnode/chatnode/chat"
@@ -222,6 +221,8 @@ func (m *Model) apply(ms int64, salt chat.Salt, cmd fsm.Command, got fsm.Result)
 		return m.setMark(ms, salt, c.SetMark, &c.Notify)
 	case conv.Follow, conv.MarkThread, conv.MarkReactions:
 		return m.changeThread(c)
+	case conv.MarkSeen:
+		return m.markSeen(c)
 	case conv.Act:
 		return m.hideAck(c, m.act(ms, salt, conv.Edit{Act: c}, got))
 	case conv.React:
@@ -492,9 +493,4 @@ func (m *Model) judge(all map[chat.UserID]*Standing, c conv.ChangeMembers) (typ 
 		}
 	}
 	return typ, chat.OK
-}
-
-// Names are the conversations in order.
-func (m *Model) Names() []chat.ConvID {
-	return slices.Sorted(maps.Keys(m.Convs))
 }

@@ -78,7 +78,7 @@ func (c *Conversation) UnreadAnswers(u chat.UserID) (list []chat.Entry) {
 		if e.Type != chat.Message || e.Target == 0 || e.Erased() || e.Device == chat.ImportDevice {
 			continue
 		}
-		if read, follows := c.followers[c.Thread(e.Seq)][u]; follows && e.Seq > read && (e.ThreadOnly || e.Seq > c.Marks[u].Read) {
+		if read, follows := c.followers[c.Thread(e.Seq)][u]; follows && e.Seq > read && (e.ThreadOnly || c.Marks[u].unseen(e.Seq)) {
 			list = append(list, e)
 		}
 	}
@@ -140,7 +140,7 @@ func (c *Conversation) attend(row *reads.FeedRow, u chat.UserID) {
 	}
 	row.Threads = len(threads)
 	for _, e := range c.Entries[row.Read:] {
-		if e.Structure().Everyone == chat.EveryoneAll {
+		if e.Structure().Everyone == chat.EveryoneAll && c.Marks[u].unseen(e.Seq) {
 			row.Mentions++
 		}
 	}
@@ -168,6 +168,9 @@ func (g *Generator) varyThreads(m *Model, cmd fsm.Command) fsm.Command {
 		e := oneOf(g, in.Entries[max(len(in.Entries)-8, 0):]...)
 		if m.level >= fsm.Level9 && e.Type == chat.React {
 			return conv.MarkReactions{Conv: c.Conv, User: in.Entries[e.Target-1].Sender, Target: oneOf(g, e.Target, 0), Read: e.Seq}
+		}
+		if m.level >= fsm.Level9 && g.r.IntN(4) == 0 {
+			return conv.MarkSeen{Conv: c.Conv, User: c.Sender, Target: e.Seq}
 		}
 		c.Target, c.ThreadOnly = e.Seq, g.r.IntN(4) > 0
 		return oneOf[fsm.Command](g, c, c, c,

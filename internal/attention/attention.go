@@ -2,7 +2,11 @@
 // implements the same rule, and client/testdata/attention.json tests both.
 package attention
 
-import "github.com/chatnode/chatnode/chat"
+import (
+	"slices"
+
+	"github.com/chatnode/chatnode/chat"
+)
 
 // Row is what the rule needs of a row of a user's conversation list.
 type Row struct {
@@ -12,11 +16,13 @@ type Row struct {
 	Dismissed    bool // the user has left or hidden the conversation, or it was deleted
 
 	Head, Read chat.Seq
-	Unread     uint64   // messages in the main timeline
-	Mentions   uint64   // those of them that mention the user
-	Threads    uint64   // followed threads with unread thread-only replies
-	Answer     chat.Seq // the latest unread reply in a followed thread
-	Here       chat.Seq // the latest unread message with @here
+	Unread     uint64     // messages in the main timeline
+	Mentions   uint64     // those of them that mention the user
+	Threads    uint64     // followed threads with unread thread-only replies
+	Replies    uint64     // other followed threads with unread replies that are not mentions
+	Answer     chat.Seq   // the latest unread reply in a followed thread
+	Here       chat.Seq   // the latest unread message with @here
+	Seen       []chat.Seq // messages after Read that the user has seen
 }
 
 // Rule applies a user's preferences at one moment.
@@ -33,13 +39,13 @@ func (p Rule) Silenced(r Row) bool {
 	return r.Dismissed || r.MutedUntilMS > p.NowMS || p.Preference(r) == chat.NotifyNone
 }
 
-// Addressed returns the number of unread mentions and of followed threads with unread replies, whatever the user's preferences. A row does
-// not count the replies that also appear in the main timeline, so these count as one if there is nothing else.
+// Addressed returns the number of unread mentions and of followed threads with unread replies, whatever the user's preferences. Below feature
+// level 9, Replies is 0, so the replies that also appear in the main timeline count as one if there is nothing else.
 func (r Row) Addressed() uint64 {
 	if r.Dismissed {
 		return 0
 	}
-	return max(r.Mentions+r.Threads, min(uint64(r.Answer), 1))
+	return max(r.Mentions+r.Threads+r.Replies, min(uint64(r.Answer), 1))
 }
 
 // Badge returns how many unread items of a conversation may notify the user. A thread counts once.
@@ -62,6 +68,8 @@ func (p Rule) Outstanding(r Row, seq chat.Seq, threadOnly bool) bool {
 		return true
 	case threadOnly:
 		return r.Threads > 0 && r.Answer >= seq
+	case slices.Contains(r.Seen, seq):
+		return false
 	}
 	meant := p.Preference(r) == chat.NotifyAll || r.Addressed() > 0 || r.Here >= seq
 	return meant && r.Read < seq && r.Unread > 0

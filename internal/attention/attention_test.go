@@ -17,6 +17,8 @@ type vector struct {
 		MutedUntil                int64 `json:"muted_until"`
 		Head, Read, Answer, Here  chat.Seq
 		Unread, Mentions, Threads uint64
+		Replies                   uint64
+		Seen                      []chat.Seq
 	}
 	Addressed, Badge uint64
 	Notifications    []struct {
@@ -32,6 +34,7 @@ func (v *vector) row() Row {
 	return Row{
 		Kind: kinds[r.Kind], Notify: notify, MutedUntilMS: r.MutedUntil, Dismissed: r.Role == "none" || r.Hidden || r.Deleted,
 		Head: r.Head, Read: r.Read, Unread: r.Unread, Mentions: r.Mentions, Threads: r.Threads, Answer: r.Answer, Here: r.Here,
+		Replies: r.Replies, Seen: r.Seen,
 	}
 }
 

@@ -26,7 +26,7 @@ var (
 )
 
 // laterFrames are numbered after all other frames, because released values of wire.Type must not change. Append each new frame here.
-var laterFrames = []string{"close_poll", "mark_reactions"}
+var laterFrames = []string{"close_poll", "mark_reactions", "mark_seen"}
 
 // numberedFrames returns the frames in the order of their values of wire.Type.
 func numberedFrames() []*object {

@@ -160,6 +160,8 @@ var requests = []*object{
 		optional("target", seqOf, "The message. Omit it to mark all of the user's messages in the conversation."),
 		always("read", seqOf, "A message with a reaction after this sequence number stays unread."),
 	),
+	request("mark_seen", "stops counting a message as a mention or an unread reply, without moving the read position. The server responds with marked.",
+		conv, target),
 	request("edit", "replaces the text of one of the user's own messages. The server responds with ack.",
 		conv, id, target, always("text", message.with("minLength", 1)),
 		optional("mentions", mentions.keepEmpty(), "The new mentions. If omitted, or below feature level 3, the mentions do not change."),

@@ -47,6 +47,7 @@ var frames = [math.MaxUint8 + 1]Rule{
 	wire.Unfollow:      {read, Reads},
 	wire.MarkThread:    {read, Reads},
 	wire.MarkReactions: {read, Reads},
+	wire.MarkSeen:      {read, Reads},
 	wire.Set:           {read, Writes},
 	wire.FeedType:      {read, Filtered},
 	wire.Keys:          {read, Filtered},

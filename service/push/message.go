@@ -108,7 +108,7 @@ func (w *Worker) mention(ctx context.Context, u chat.UserID, r *reads.FeedRow) (
 	}
 	found, err := q.Decode(one[0].Answer)
 	for _, hit := range w.blocksOf(u).Hits(ctx, found.Hits) {
-		if hit.Seq > r.Head { // later mentions get their own notification
+		if hit.Seq > r.Head || r.Seen.Has(hit.Seq) { // later mentions get their own notification
 			continue
 		}
 		if stale, err := w.isStale(ctx, u, r, hit.Seq); err != nil || !stale {
@@ -161,7 +161,8 @@ func (w *Worker) newest(ctx context.Context, u chat.UserID, n *news, seq chat.Se
 				return nil, nil
 			}
 			own := e.Sender == u && !rows.ScheduledToSelf(n.Conv, u, e.Device)
-			if current := presentOf(e, p.Notes); current != nil && !own && !blocked[e.Sender] {
+			omitted := own || blocked[e.Sender] || n.Seen.Has(e.Seq)
+			if current := presentOf(e, p.Notes); current != nil && !omitted {
 				return current, nil
 			}
 		}

@@ -52,6 +52,7 @@ func attentionOf(r *reads.FeedRow) attention.Row {
 	return attention.Row{
 		Kind: kind, Notify: r.Notify, MutedUntilMS: r.MutedUntilMS, Dismissed: r.Role == chat.NoRole || r.Flags&rows.Hidden != 0,
 		Head: r.Head, Read: r.Read, Unread: r.Unread(), Mentions: uint64(r.Mentions), Threads: uint64(r.Threads), Answer: r.Answer, Here: r.Here,
+		Replies: uint64(r.Replies), Seen: r.Seen.List(),
 	}
 }
 

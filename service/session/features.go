@@ -83,6 +83,7 @@ var capabilities = withPermissions([]capability{
 	{"poll_moderation", fsm.Level9, nil},
 	{"visitor_email", fsm.Level9, func(s *Session) bool { return s.deps.EmailNotices }},
 	{"unread_reactions", fsm.Level9, nil},
+	{"seen_messages", fsm.Level9, nil},
 })
 
 // withPermissions appends the features that only [chat.PermissionFields] declares.

@@ -152,6 +152,8 @@ func (c Changes) propose(req wire.Request, check *MemberCheck, user chat.UserID,
 		cmd, rep.Type = conv.MarkThread{Conv: req.Conv, User: user, Target: req.Target, Read: req.Read}, wire.Marked
 	case *wire.MarkReactionsRequest:
 		cmd, rep.Type = conv.MarkReactions{Conv: req.Conv, User: user, Target: req.Target, Read: req.Read}, wire.Marked
+	case *wire.MarkSeenRequest:
+		cmd, rep.Type = conv.MarkSeen{Conv: req.Conv, User: user, Target: req.Target}, wire.Marked
 	default:
 		cmd = command(req, user, device, check.succession.Successor)
 	}

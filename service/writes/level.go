@@ -26,6 +26,9 @@ func CheckLevel(level fsm.Level, req wire.Request) error {
 	if level < fsm.Level9 && concernsUnreadReactions(req) {
 		return level.Require(fsm.Level9, req.Type().String(), "keeping track of unread reactions")
 	}
+	if level < fsm.Level9 && req.Type() == wire.MarkSeen {
+		return level.Require(fsm.Level9, req.Type().String(), "marking a message as seen")
+	}
 	if level < fsm.Level8 && usesControls(req) {
 		return level.Require(fsm.Level8, req.Type().String(), "using buttons and polls")
 	}

@@ -24,7 +24,7 @@ const appUser = "backend"
 var unlikeAnOwner = map[string]string{
 	"edit": "forbidden", "no preview": "forbidden", "invite": "forbidden", "leave": "not_member", "hand over": "invalid",
 	"answers": "not_found", "following 6": "not_found", "follow 6": "not_found", "unfollow 6": "not_found", "read threads": "not_found",
-	"reacted": "not_found", "read reacted": "not_found",
+	"reacted": "not_found", "read reacted": "not_found", "see 6": "not_found",
 	"only mentions": "not_found", "pin": "not_found", "mute": "not_found", "join": "not_found", "accept": "ok", "accept a guess": "not_found",
 }
 
@@ -174,7 +174,7 @@ func consoleToken(t *testing.T, c *cluster) {
 
 // permissionsFor returns the permissions that a verb requires.
 func permissionsFor(name string, v *verb) auth.Scopes {
-	personal := regexp.MustCompile(`/follow$|/report$|/(answers|reacted)/read$|^/v1/feed/|^/v1/marks$`)
+	personal := regexp.MustCompile(`/follow$|/seen$|/report$|/(answers|reacted)/read$|^/v1/feed/|^/v1/marks$`)
 	switch {
 	case name == "forward 6":
 		return auth.Send | auth.Read

@@ -56,7 +56,7 @@ var commandGuards = map[string]string{
 	"the scope of the token":                          `Create, CreatePrivate, CreateWithPermissions`,
 	"the wrapped command":                             `Capitals, WithRights, Attempt, Audit`,
 	"it changes only the caller's own state": `
-		Marks, SetMark, SetNotify, Follow, MarkThread, MarkReactions, Reject, SetProfile, SetProfileData, SetUserPicture, SetAvailability,
+		Marks, SetMark, SetNotify, Follow, MarkThread, MarkReactions, MarkSeen, Reject, SetProfile, SetProfileData, SetUserPicture, SetAvailability,
 		SetEmailNotices, SetSetting, SetContact,
 		SetTarget, SaveDraft, SaveScheduled, CancelScheduled`,
 	"the account service, for a user, an operator or an identity provider": `

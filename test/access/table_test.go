@@ -47,6 +47,7 @@ reacted          nothing        nothing        nothing        nothing        not
 answer 6         ok             ok             ok             forbidden      ok             not_found not_found forbidden
 following 6      ok             ok             ok             ok             ok             invalid   not_found ok
 follow 6         ok             ok             ok             ok             ok             not_found not_found forbidden
+see 6            ok             ok             ok             ok             ok             not_found not_found forbidden
 unfollow 6       ok             ok             ok             ok             ok             not_found not_found forbidden
 read threads     ok             ok             ok             ok             ok             not_found not_found forbidden
 read reacted     ok             ok             ok             ok             ok             not_found not_found forbidden

@@ -62,6 +62,7 @@ var verbs = map[string]verb{
 	"following 6":   {"GET", "/v1/conversations/{conv}/messages/{seq}/follow", "thread", `{"target":6}`, ""},
 	"follow 6":      {"PUT", "/v1/conversations/{conv}/messages/{seq}/follow", "follow", `{"target":6}`, ""},
 	"unfollow 6":    {"DELETE", "/v1/conversations/{conv}/messages/{seq}/follow", "unfollow", `{"target":6}`, ""},
+	"see 6":         {"PUT", "/v1/conversations/{conv}/messages/{seq}/seen", "mark_seen", `{"target":6}`, ""},
 	"read threads":  {"POST", "/v1/conversations/{conv}/answers/read", "mark_thread", `{"read":6}`, ""},
 	"reacted":       {"GET", "/v1/conversations/{conv}/reacted", "history", `{"view":"reacted"}`, ""},
 	"read reacted":  {"POST", "/v1/conversations/{conv}/reacted/read", "mark_reactions", `{"read":6}`, ""},

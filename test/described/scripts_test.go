@@ -143,6 +143,7 @@ const messages = `
 	bob PUT $room/messages/${m.seq}/reaction {"text":"👍"}
 	ann PUT $room/messages/${m.seq}/reaction {"text":"👍"}
 	ann PUT $room/messages/${m.seq}/pin
+	ann PUT $room/messages/${m.seq}/seen
 	ann PUT $room/messages/${m.seq}/follow
 	ann GET $room/messages/${m.seq}/follow
 	ann GET $room/messages/${m.seq}/reactions?limit=1

@@ -19,13 +19,15 @@ export function isSilenced(row, groups, now) {
     return isDismissed(row) || (row.muted_until ?? 0) > now || notifyOf(row, groups) === "none";
 }
 /**
- * Returns the number of unread mentions and of followed threads with unread replies, whatever the user's preferences. A row does not count
- * the replies that also appear in the conversation, so these count as one if there is nothing else.
+ * Returns the number of unread mentions and of followed threads with unread replies, whatever the user's preferences. Below feature level 9,
+ * a row does not count the replies that also appear in the conversation, so these count as one if there is nothing else.
  */
 export function addressedOf(row) {
-    const { mentions = 0, threads = 0, answer } = row;
-    return isDismissed(row) ? 0 : mentions + threads || (answer ? 1 : 0);
+    const { mentions = 0, threads = 0, replies = 0, answer } = row;
+    return isDismissed(row) ? 0 : mentions + threads + replies || (answer ? 1 : 0);
 }
+/** Returns whether a message in the main timeline is after the user's read position, and has not been seen on its own. */
+export const isUnseen = ({ read, seen }, seq) => seq > read && !seen?.includes(seq);
 /** Returns the number of items in the user's inbox of mentions and replies. */
 export const addressedTotalOf = (rows) => rows.reduce((sum, row) => sum + addressedOf(row), 0);
 /**
@@ -55,5 +57,5 @@ export function isOutstanding(row, { seq, thread }, groups) {
     if (thread)
         return !!row.threads && (row.answer ?? 0) >= seq;
     const meant = notifyOf(row, groups) === "all" || addressedOf(row) > 0 || (row.here ?? 0) >= seq;
-    return meant && row.read < seq && row.unread > 0;
+    return meant && isUnseen(row, seq) && row.unread > 0;
 }

@@ -169,12 +169,16 @@ export interface FeedRow {
     mentions?: number;
     /** The number of followed threads that have unread thread-only replies. */
     threads?: number;
+    /** The number of followed threads with unread replies that neither threads nor mentions counts. */
+    replies?: number;
     /** The sequence number of the latest unread reply in a followed thread. */
     answer?: number;
     /** The sequence number of the latest unread @here message. */
     here?: number;
     /** The sequence number of the latest unread reaction to one of the user's messages, if the request set last. */
     reacted?: number;
+    /** The messages after the read position that the user has marked as seen. */
+    seen?: number[];
     /** The user's notification preference. Omitted if it is the default. */
     notify?: Notify;
     member_count?: number;

@@ -12,11 +12,13 @@ export function mentionsUser(client, message) {
     const { mentions, everyone } = structureOf(message);
     return everyone === "all" || userGroupsOf(client).includeMe(mentions);
 }
-/** Returns whether a message is addressed to the user: in a direct conversation, by a mention, or as a reply in a thread that they follow. */
-function isPersonal(timeline, message) {
-    const { client, direct, row: { answer = 0 } } = timeline;
+/** Returns whether a message may be in the user's inbox, as a mention or as a reply in a thread that they follow. */
+function isAddressed(timeline, message) {
+    const { client, row: { answer = 0, seen } } = timeline;
+    if (seen?.includes(message.seq))
+        return false;
     const mayBeFollowed = timeline.key === timeline.id && !!message.target && message.seq <= answer; // the row names only the latest such reply
-    return direct || mayBeFollowed || mentionsUser(client, message);
+    return mayBeFollowed || mentionsUser(client, message);
 }
 /** Returns whether a message is still being streamed, so that nobody can have seen all of it. */
 function isGrowing(client, message) {
@@ -89,10 +91,15 @@ export function trackReading(timeline, look, lost) {
         informed ||= watching && !answering && atFirstUnread;
         const passed = !loaded || (!!next && next.seq < (visible[0] ?? (view.atEnd ? Infinity : 0)));
         unattended = view.atEnd && (unattended || !passed);
-        const isUnseenPersonal = (one) => one.seq <= lastRow && !looks.has(one.seq) && isPersonal(timeline, one);
+        const isUnseenPersonal = (one) => one.seq <= lastRow && !looks.has(one.seq) && (timeline.direct || isAddressed(timeline, one));
         const hidesPersonal = () => (loaded ? unread.some(isUnseenPersonal) : reads.mayBePersonal);
         const mayEnd = informed ? !(passed && view.atEnd && hidesPersonal()) : loaded && !next;
         reads.setSkipped(passed && !mayEnd);
+        const endsNow = mayEnd && view.atEnd;
+        if (watching && passed && !endsNow)
+            for (const one of unread)
+                if (isSeen(one) && isAddressed(timeline, one))
+                    reads.markSeen(one.seq);
         const settled = looksAtEnd >= looksToSee;
         if (settled)
             [looksAtEnd, answering] = [0, false];

@@ -25,13 +25,16 @@ export function isSilenced(row: FeedRow, groups: Notify | undefined, now: number
 }
 
 /**
- * Returns the number of unread mentions and of followed threads with unread replies, whatever the user's preferences. A row does not count
- * the replies that also appear in the conversation, so these count as one if there is nothing else.
+ * Returns the number of unread mentions and of followed threads with unread replies, whatever the user's preferences. Below feature level 9,
+ * a row does not count the replies that also appear in the conversation, so these count as one if there is nothing else.
  */
 export function addressedOf(row: FeedRow): number {
-  const { mentions = 0, threads = 0, answer } = row;
-  return isDismissed(row) ? 0 : mentions + threads || (answer ? 1 : 0);
+  const { mentions = 0, threads = 0, replies = 0, answer } = row;
+  return isDismissed(row) ? 0 : mentions + threads + replies || (answer ? 1 : 0);
 }
+
+/** Returns whether a message in the main timeline is after the user's read position, and has not been seen on its own. */
+export const isUnseen = ({ read, seen }: Pick<FeedRow, "read" | "seen">, seq: number): boolean => seq > read && !seen?.includes(seq);
 
 /** Returns the number of items in the user's inbox of mentions and replies. */
 export const addressedTotalOf = (rows: readonly FeedRow[]): number => rows.reduce((sum, row) => sum + addressedOf(row), 0);
@@ -62,5 +65,5 @@ export function isOutstanding(row: FeedRow, { seq, thread }: { seq: number; thre
   if (row.head < seq) return true; // a notification can be ahead of the list
   if (thread) return !!row.threads && (row.answer ?? 0) >= seq;
   const meant = notifyOf(row, groups) === "all" || addressedOf(row) > 0 || (row.here ?? 0) >= seq;
-  return meant && row.read < seq && row.unread > 0;
+  return meant && isUnseen(row, seq) && row.unread > 0;
 }

@@ -1,6 +1,7 @@
 // Decides when messages count as read. A read position also covers everything before it, so it advances over messages that were on the
 // screen without a gap. It skips to the end only for a reader who saw where the unread messages begin, and never over an unseen message
-// that is addressed to them. Writing a message reads nothing. docs/reference/attention.md states the guarantee.
+// that is addressed to them. Such a message below unread ones is marked as seen instead. Writing a message reads nothing.
+// docs/reference/attention.md states the guarantee.
 import type { Client } from "./client.js";
 import { contentOf } from "./content.js";
 import { structureOf } from "./message.js";
@@ -30,11 +31,12 @@ export function mentionsUser(client: Client, message: Noted): boolean {
   return everyone === "all" || userGroupsOf(client).includeMe(mentions);
 }
 
-/** Returns whether a message is addressed to the user: in a direct conversation, by a mention, or as a reply in a thread that they follow. */
-function isPersonal(timeline: LiveTimeline, message: Noted): boolean {
-  const { client, direct, row: { answer = 0 } } = timeline;
+/** Returns whether a message may be in the user's inbox, as a mention or as a reply in a thread that they follow. */
+function isAddressed(timeline: LiveTimeline, message: Noted): boolean {
+  const { client, row: { answer = 0, seen } } = timeline;
+  if (seen?.includes(message.seq)) return false;
   const mayBeFollowed = timeline.key === timeline.id && !!message.target && message.seq <= answer; // the row names only the latest such reply
-  return direct || mayBeFollowed || mentionsUser(client, message);
+  return mayBeFollowed || mentionsUser(client, message);
 }
 
 /** Returns whether a message is still being streamed, so that nobody can have seen all of it. */
@@ -107,10 +109,12 @@ export function trackReading(timeline: LiveTimeline, look: () => ReadingView | u
 
     const passed = !loaded || (!!next && next.seq < (visible[0] ?? (view.atEnd ? Infinity : 0)));
     unattended = view.atEnd && (unattended || !passed);
-    const isUnseenPersonal = (one: Noted) => one.seq <= lastRow && !looks.has(one.seq) && isPersonal(timeline, one);
+    const isUnseenPersonal = (one: Noted) => one.seq <= lastRow && !looks.has(one.seq) && (timeline.direct || isAddressed(timeline, one));
     const hidesPersonal = () => (loaded ? unread.some(isUnseenPersonal) : reads.mayBePersonal);
     const mayEnd = informed ? !(passed && view.atEnd && hidesPersonal()) : loaded && !next;
     reads.setSkipped(passed && !mayEnd);
+    const endsNow = mayEnd && view.atEnd;
+    if (watching && passed && !endsNow) for (const one of unread) if (isSeen(one) && isAddressed(timeline, one)) reads.markSeen(one.seq);
 
     const settled = looksAtEnd >= looksToSee;
     if (settled) [looksAtEnd, answering] = [0, false];

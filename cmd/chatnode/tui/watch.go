@@ -79,7 +79,7 @@ func Unread(r *wire.FeedRow) uint64 {
 // isSilent reports whether the preference that the user has chosen for a conversation excludes all of its unread messages.
 func isSilent(r *wire.FeedRow) bool {
 	var rule attention.Rule
-	row := attention.Row{Notify: r.Notify, Mentions: r.Mentions, Threads: r.Threads, Answer: r.Answer}
+	row := attention.Row{Notify: r.Notify, Mentions: r.Mentions, Threads: r.Threads, Replies: r.Replies, Answer: r.Answer}
 	return rule.Preference(row) != chat.NotifyAll && rule.Badge(row) == 0
 }
 

@@ -125,7 +125,7 @@ func (n *Absent) newest(u chat.UserID, k *rows.Mark) (no chat.MsgNo, err error) 
 	if err != nil || !k.Behind {
 		return no, err
 	}
-	answers, err := readAnswers(n.in.r, &n.in.prefix, u, k.Read)
+	answers, err := readAnswers(n.in.r, &n.in.prefix, u, k.Progress())
 	return max(no, answers.last.MsgNo), err
 }
 

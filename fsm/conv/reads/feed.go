@@ -190,7 +190,11 @@ type FeedRow struct {
 	Details *RowDetails // nil unless the query asked for it
 
 	Attention
-	Reacted chat.Seq // the latest unread reaction to one of the user's messages; feature level 9
+
+	// These fields require feature level 9.
+	Reacted chat.Seq // the latest unread reaction to one of the user's messages
+	Replies int      // followed threads with unread replies that neither Threads nor Mentions counts
+	Seen    rows.SeenMessages
 
 	Deleted  bool // the conversation was deleted, and the caller should remove it
 	Excluded bool // the row does not match [FeedQuery.Filter], and has only its ID, version, time and role
@@ -214,8 +218,9 @@ func (r *FeedRow) walk(c *flat.Codec) {
 	flat.Byte(c, &r.Flags)
 	hasCard, hasErased := r.Card != nil, r.Erased > 0
 	hasPicture := hasCard && r.Card.Picture != ""
-	hasAttention, hasReacted := r.Attention != Attention{}, r.Reacted != 0
-	c.Flags(&hasCard, &r.Deleted, &hasErased, &hasPicture, &hasAttention, &r.ChannelArchived, &r.Excluded, &hasReacted)
+	hasAttention := r.Attention != Attention{}
+	hasLevel9 := r.Reacted != 0 || r.Replies != 0 || r.Seen != ""
+	c.Flags(&hasCard, &r.Deleted, &hasErased, &hasPicture, &hasAttention, &r.ChannelArchived, &r.Excluded, &hasLevel9)
 	flat.Uint(c, &r.Version)
 	flat.Uint(c, &r.Head)
 	flat.Uint(c, &r.MsgNo)
@@ -243,10 +248,15 @@ func (r *FeedRow) walk(c *flat.Codec) {
 		flat.Uint(c, &r.Answer)
 		flat.Uint(c, &r.Here)
 	}
-	if hasReacted {
+	if hasLevel9 {
 		flat.Uint(c, &r.Reacted)
+		flat.Count(c, &r.Replies, rows.ThreadsCounted)
+		r.Seen.Walk(c)
 	}
 }
+
+// Progress returns what the user has seen of the conversation.
+func (r *FeedRow) Progress() rows.Progress { return rows.Progress{Read: r.Read, Seen: r.Seen} }
 
 // Place returns the sort position of the row.
 func (r *FeedRow) Place() FeedPlace { return FeedPlace{r.TimeMS, r.Conv} }
@@ -293,6 +303,9 @@ func ReadFeed(v FeedView, group uint32, q FeedQuery) (Feed, error) {
 	} else if f, err = l.filteredPage(v, &q); err != nil {
 		return Feed{}, err
 	}
+	if err := omitRepliesBelowLevel9(v, group, f.Rows); err != nil {
+		return Feed{}, err
+	}
 	if q.Details {
 		f.Blocked = l.blocked
 		if err := addDetails(v, group, q.User, f.Rows); err != nil {
@@ -310,6 +323,21 @@ func ReadFeed(v FeedView, group uint32, q FeedQuery) (Feed, error) {
 		f.Index++
 	}
 	return f, nil
+}
+
+// omitRepliesBelowLevel9 clears [FeedRow.Replies] while the cluster may have a process that cannot decode it.
+func omitRepliesBelowLevel9(r fsm.Reader, group uint32, list []FeedRow) error {
+	if !slices.ContainsFunc(list, func(row FeedRow) bool { return row.Replies > 0 }) {
+		return nil
+	}
+	level, err := fsm.ReadLevel(r, group)
+	if err != nil || level >= fsm.Level9 {
+		return err
+	}
+	for i := range list {
+		list[i].Replies = 0
+	}
+	return nil
 }
 
 func errNoFeeds(r fsm.Reader, group uint32) error {

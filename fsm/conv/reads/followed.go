@@ -44,8 +44,8 @@ func (f *Followed) Place() ThreadPlace { return ThreadPlace{f.Unread, f.RepliedM
 // for one page. A thread with a [rows.Behind] row is therefore a candidate twice.
 type threadCandidate struct {
 	ThreadPlace
-	replies uint64
-	read    chat.Seq // the user's read position in the conversation
+	replies  uint64
+	progress rows.Progress
 }
 
 // ReadFollowed returns the threads that a user follows in a Raft group, starting after a position, which is zero for the first page.
@@ -99,7 +99,7 @@ func threadCandidates(r fsm.Reader, group uint32, user chat.UserID) (all []threa
 			}
 			for _, unread := range [...]bool{false, true} {
 				if note.Replies > 0 && (!unread || b.First != 0) {
-					all = append(all, threadCandidate{ThreadPlace{unread, note.RepliedMS, c.Conv, b.Thread}, note.Replies, c.Read})
+					all = append(all, threadCandidate{ThreadPlace{unread, note.RepliedMS, c.Conv, b.Thread}, note.Replies, c.Progress()})
 				}
 			}
 		}
@@ -137,11 +137,11 @@ func indexedThreads(r fsm.Reader, p *rows.Prefix, user chat.UserID, most int) (t
 func (t *Texts) followed(user chat.UserID, c *threadCandidate) (*chat.FollowedThread, error) {
 	in := &t.in
 	follows, first, err := in.follows(user, c.Thread)
-	var unread rows.HeadInfo
+	var unread rows.UnreadReplies
 	if err == nil && first != 0 {
-		unread, _, err = (&rows.Behind{Thread: c.Thread, First: first}).Unread(in.r, &in.prefix, user, c.read)
+		unread, err = (&rows.Behind{Thread: c.Thread, First: first}).Unread(in.r, &in.prefix, user, c.progress)
 	}
-	if err != nil || !follows || c.Unread != in.see.Sees(unread.Seq) {
+	if err != nil || !follows || c.Unread != in.see.Sees(unread.Newest.Seq) {
 		return nil, err
 	}
 	f := chat.FollowedThread{Conv: c.Conv, Title: in.row.Title, Thread: c.Thread, Unread: c.Unread}

@@ -25,8 +25,8 @@ type List struct {
 	blocked   []chat.UserID              // as from [ReadBlocked], in ascending order
 }
 
-// Listed is one conversation in a [List]. The fields Card and Mentions of its FeedRow stay empty until a page of the list is
-// built.
+// Listed is one conversation in a [List]. The fields Card, Mentions and Replies of its FeedRow stay empty until a page of the
+// list is built.
 type Listed struct {
 	FeedRow
 	At Place
@@ -41,6 +41,7 @@ type Listed struct {
 	called    bool           // the conversation has a message with @all
 	calls     []rows.Mention // the unread messages with @all
 	own       rows.OwnMessages
+	replies   [][]chat.Seq // the unread replies of the followed threads that Threads does not count
 }
 
 // Title returns the conversation's title, as far as the user may know it.
@@ -92,7 +93,7 @@ func listedOf(conv chat.ConvID, k *rows.Mark) *Listed {
 		FeedRow: FeedRow{
 			Conv: conv, Version: k.Index, Head: k.Left.Seq, MsgNo: k.Left.MsgNo, TimeMS: k.Left.TimeMS, Role: k.Role, Flags: k.Flags,
 			Read: k.Read, ReadNo: k.ReadNo, Delivered: k.Delivered, MutedUntilMS: k.MutedUntil, Deleted: k.OfDeleted(),
-			Attention: Attention{Notify: k.Notify}, Reacted: k.Reacted.Latest(),
+			Attention: Attention{Notify: k.Notify}, Reacted: k.Reacted.Latest(), Seen: k.Seen,
 		},
 		At: PlaceOf(conv), card: rows.Card{Title: k.Title}, cardIndex: k.Index, mentioned: k.Flags&rows.Mentioned != 0,
 		behind: k.Behind, liftedMS: k.LiftedMS, own: k.Own,
@@ -130,7 +131,7 @@ func (c *Listed) addHead(r fsm.Reader, p *rows.Prefix, user chat.UserID, h *rows
 	case h.Card.Kind == 0:
 		c.FeedRow = FeedRow{Conv: c.Conv, Version: h.CardIndex, TimeMS: h.Newest.TimeMS, Deleted: true}
 	case c.Role == chat.NoRole && !sabotage.NoAccess():
-		c.card.Kind, c.Reacted = h.Card.Kind, 0
+		c.card.Kind, c.Reacted, c.Seen = h.Card.Kind, 0, ""
 	default:
 		c.Version, c.ReadNo = max(c.Version, h.Index), max(c.ReadNo, h.Trimmed)
 		c.Head, c.MsgNo, c.TimeMS = h.Newest.Seq, h.Newest.MsgNo, cmp.Or(h.Annotated.ListedMS, h.Newest.TimeMS)
@@ -144,6 +145,7 @@ func (c *Listed) addHead(r fsm.Reader, p *rows.Prefix, user chat.UserID, h *rows
 		}
 		if h.Archived {
 			c.ChannelArchived, c.Flags, c.Attention = true, c.Flags&^rows.Unread|rows.Hidden, Attention{Notify: c.Notify}
+			c.replies = nil
 		}
 	}
 	return err
@@ -162,8 +164,9 @@ func (c *Listed) addAttention(r fsm.Reader, p *rows.Prefix, user chat.UserID, h 
 	if err != nil || !c.behind {
 		return err
 	}
-	u, err := readAnswers(r, p, user, c.Read)
+	u, err := readAnswers(r, p, user, c.Progress())
 	c.Threads, c.Answer, c.TimeMS = u.threads, u.last.Seq, max(c.TimeMS, u.liftedMS)
+	c.replies = u.inTimeline
 	return err
 }
 
@@ -311,7 +314,17 @@ func (l *List) row(c *Listed, after uint64) FeedRow {
 		row.Card = &c.card
 	}
 	l.eachUnreadMention(c, func(chat.Seq) { row.Mentions++ })
+	for _, replies := range c.replies {
+		if slices.ContainsFunc(replies, func(seq chat.Seq) bool { return !l.isMention(c, seq) }) {
+			row.Replies++
+		}
+	}
 	return row
+}
+
+// isMention reports whether [FeedRow.Mentions] counts an unseen message.
+func (l *List) isMention(c *Listed, seq chat.Seq) bool {
+	return slices.Contains(l.mentions[c.Conv], seq) || slices.ContainsFunc(c.calls, func(call rows.Mention) bool { return call.Seq == seq })
 }
 
 // eachUnreadMention calls fn for each message that [FeedRow.Mentions] counts.
@@ -321,13 +334,13 @@ func (l *List) eachUnreadMention(c *Listed, fn func(chat.Seq)) {
 	}
 	count := 0
 	for _, seq := range l.mentions[c.Conv] {
-		if seq > c.Read && c.Role != chat.NoRole {
+		if c.Progress().Unseen(seq) && c.Role != chat.NoRole {
 			count++
 			fn(seq)
 		}
 	}
 	for _, call := range c.calls {
-		if count < MentionsCounted && !slices.Contains(l.mentions[c.Conv], call.Seq) {
+		if count < MentionsCounted && !c.Seen.Has(call.Seq) && !slices.Contains(l.mentions[c.Conv], call.Seq) {
 			count++
 			fn(call.Seq)
 		}

@@ -79,4 +79,7 @@ func (c *Listed) walk(f *flat.Codec) {
 		flat.Str8(f, &c.calls[i].Conv)
 		flat.Uint(f, &c.calls[i].Seq)
 	}
+	for i := range flat.List(f, &c.replies, rows.ThreadsCounted) {
+		flat.Uints(f, &c.replies[i], math.MaxInt)
+	}
 }

@@ -186,7 +186,7 @@ func (s *missedSearch) add(e *rows.Stored, personal bool) {
 	if e.Type != chat.Message || e.Erased() || !s.in.see.Sees(e.Seq) || own || e.Imported() {
 		return
 	}
-	unread := e.Seq > s.mark.Read
+	unread := s.mark.Progress().Unseen(e.Seq)
 	if e.ThreadOnly {
 		thread := cmp.Or(rows.StructureOf(&e.View).Thread, e.Target)
 		unread = slices.ContainsFunc(s.threads, func(b rows.Behind) bool { return b.Thread == thread && b.First <= e.Seq })

@@ -67,28 +67,33 @@ type unreadAnswers struct {
 	last     rows.HeadInfo // the latest unread reply overall
 	threads  int           // number of threads with unread thread-only replies
 	liftedMS int64         // time of the latest unread thread-only reply
+
+	inTimeline [][]chat.Seq // the unread replies of each other thread
 }
 
-// readAnswers returns a member's unread thread replies. The parameter `read` is the member's read position in the conversation.
-func readAnswers(r fsm.Reader, p *rows.Prefix, user chat.UserID, read chat.Seq) (u unreadAnswers, err error) {
+// readAnswers returns a member's unread thread replies.
+func readAnswers(r fsm.Reader, p *rows.Prefix, user chat.UserID, progress rows.Progress) (u unreadAnswers, err error) {
 	threads, err := rows.ReadBehind(r, p, user, rows.ThreadsCounted)
 	if err != nil {
 		return u, err
 	}
 	for _, b := range threads {
-		newest, threadOnly, err := b.Unread(r, p, user, read)
+		unread, err := b.Unread(r, p, user, progress)
 		if err != nil {
 			return u, err
 		}
-		if newest.Seq != 0 {
-			u.newest = append(u.newest, newest.Seq)
+		if unread.Newest.Seq == 0 {
+			continue
 		}
-		if newest.Seq > u.last.Seq {
-			u.last = newest
+		u.newest = append(u.newest, unread.Newest.Seq)
+		if unread.Newest.Seq > u.last.Seq {
+			u.last = unread.Newest
 		}
-		if threadOnly.Seq != 0 {
+		if unread.ThreadOnly.Seq != 0 {
 			u.threads++
-			u.liftedMS = max(u.liftedMS, threadOnly.TimeMS)
+			u.liftedMS = max(u.liftedMS, unread.ThreadOnly.TimeMS)
+		} else {
+			u.inTimeline = append(u.inTimeline, unread.InTimeline)
 		}
 	}
 	slices.Sort(u.newest)
@@ -100,7 +105,7 @@ func (in *reading) pickAnswers(group uint32, user chat.UserID) error {
 	k, _, err := rows.ReadMark(in.r, group, user, in.row.ID)
 	var u unreadAnswers
 	if err == nil && k.Behind && k.Role != chat.NoRole {
-		u, err = readAnswers(in.r, &in.prefix, user, k.Read)
+		u, err = readAnswers(in.r, &in.prefix, user, k.Progress())
 	}
 	in.pick = pickAmong(u.newest)
 	return err

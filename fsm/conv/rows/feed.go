@@ -58,6 +58,7 @@ type Mark struct {
 	// These fields require feature level 9.
 	Own      OwnMessages
 	Reacted  ReactedMessages
+	Seen     SeenMessages
 	EmailAll bool // email notices cover every message of this group conversation, as they do in a direct one
 
 	Changed bool // in memory only: the row has to be rewritten
@@ -73,7 +74,7 @@ func (k *Mark) walk(c *flat.Codec) {
 	flat.Uint(c, &k.MutedUntil)
 	flat.Uint(c, &k.Wrote)
 	hasThreads := k.Behind || k.LiftedMS != 0
-	hasLists := k.Own != "" || k.Reacted != ""
+	hasLists := k.Own != "" || k.Reacted != "" || k.Seen != ""
 	ofLaterLevel := k.Skipped || hasLists || k.EmailAll
 	extended := k.Notify != chat.NotifyDefault || hasThreads || ofLaterLevel
 	if c.More(k.Left.Seq != 0 || extended) {
@@ -93,9 +94,12 @@ func (k *Mark) walk(c *flat.Codec) {
 		flat.Str(c, (*string)(&k.Own), ownBytesMax)
 		c.Require(len(k.Own)%ownBlockBytes == 0)
 	}
-	if c.More(k.Reacted != "") {
+	if c.More(k.Reacted != "" || k.Seen != "") {
 		flat.Str(c, (*string)(&k.Reacted), ReactedMax*reactedItemBytes)
 		c.Require(len(k.Reacted)%reactedItemBytes == 0)
+	}
+	if c.More(k.Seen != "") {
+		k.Seen.Walk(c)
 	}
 }
 
@@ -212,7 +216,8 @@ func (k *Mark) ReadTo(seq chat.Seq, no chat.MsgNo) {
 	if seq <= k.Read {
 		return
 	}
-	k.Read, k.ReadNo, k.Own = seq, no, k.Own.After(no)
+	k.Read, k.ReadNo = seq, no
+	k.Own, k.Seen = k.Own.After(no), k.Seen.After(seq)
 	k.Skipped, k.Confirmed = false, Receipt{}
 	if k.Flags&Private == 0 {
 		k.Delivered = max(k.Delivered, seq)

@@ -92,26 +92,34 @@ func UnreadReply(e *View, user chat.UserID, unreadInTimeline bool) bool {
 	return isNews && (e.ThreadOnly || unreadInTimeline)
 }
 
-// Unread returns the latest unread reply that is not deleted, and the latest such reply that is thread-only. The parameter
-// `read` is the user's read position in the conversation. A result has Seq 0 if there is no such reply.
-func (b *Behind) Unread(r fsm.Reader, p *Prefix, user chat.UserID, read chat.Seq) (newest, threadOnly HeadInfo, err error) {
+// UnreadReplies describes a follower's unread replies in a thread, without the deleted ones. Seq is 0 where there is no such reply.
+type UnreadReplies struct {
+	Newest     HeadInfo
+	ThreadOnly HeadInfo   // the latest one that is thread-only
+	InTimeline []chat.Seq // the ones after it, which also appear in the main timeline
+}
+
+// Unread examines the latest replies and the first unread one.
+func (b *Behind) Unread(r fsm.Reader, p *Prefix, user chat.UserID, progress Progress) (u UnreadReplies, err error) {
 	seqs, err := Answers(r, p, b.Thread, b.First, true, answersLookedMax)
 	if len(seqs) == answersLookedMax {
 		seqs = append(seqs, b.First)
 	}
-	for i := 0; i < len(seqs) && err == nil && threadOnly.Seq == 0; i++ {
+	for i := 0; i < len(seqs) && err == nil && u.ThreadOnly.Seq == 0; i++ {
 		var e Stored
-		if e, err = ReadEntry(r, p, seqs[i]); e.Erased() || !UnreadReply(&e.View, user, e.Seq > read) {
+		if e, err = ReadEntry(r, p, seqs[i]); e.Erased() || !UnreadReply(&e.View, user, progress.Unseen(e.Seq)) {
 			continue
 		}
-		if newest.Seq == 0 {
-			newest = e.Head()
+		if u.Newest.Seq == 0 {
+			u.Newest = e.Head()
 		}
 		if e.ThreadOnly {
-			threadOnly = e.Head()
+			u.ThreadOnly = e.Head()
+		} else {
+			u.InTimeline = append(u.InTimeline, e.Seq)
 		}
 	}
-	return newest, threadOnly, err
+	return u, err
 }
 
 // FirstFollowers returns the users who follow a thread from its start, provided that they are members. These users are the

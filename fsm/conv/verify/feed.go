@@ -73,6 +73,9 @@ func (v *verifier) marks() (count int, err error) {
 		if k.Own.After(k.ReadNo) != k.Own || k.Own.Latest() > v.at.MsgNo {
 			return 0, v.broken("a read state row lists an own message that is read or does not exist", "user", id)
 		}
+		if k.Seen.After(k.Read) != k.Seen || k.Seen.After(v.at.Seq) != "" {
+			return 0, v.broken("a read state row lists a seen message that is read or does not exist", "user", id)
+		}
 		if err := v.numbers(id, k.Left, true); err != nil {
 			return 0, err
 		}

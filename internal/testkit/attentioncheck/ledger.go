@@ -37,6 +37,7 @@ type Message struct {
 // Row is what the server reports about one conversation.
 type Row struct {
 	Read             uint64
+	Seen             []uint64          // messages after Read that no longer count as mentions
 	ThreadUnreadFrom map[uint64]uint64 // by thread; absent or 0 if the thread has no unread reply
 	Counts           Counts
 }
@@ -122,6 +123,14 @@ func (l *Ledger) Hides(conv string, thread uint64) bool {
 
 func (r *record) awaitsUser() bool { return r.Kind != Chatter && !r.noticed }
 
+// checkNoticed checks the rule `read_unseen` for a message that is read or seen according to the server.
+func (r *record) checkNoticed() []Violation {
+	if !r.awaitsUser() {
+		return nil
+	}
+	return []Violation{{"read_unseen", fmt.Sprintf("%+v is read, but was neither shown nor marked as read", r.Message)}}
+}
+
 // CheckRow checks the rules `read_unseen` and `count`. Read the row before recording what was shown, because reading may go on meanwhile.
 func (l *Ledger) CheckRow(conv string, row Row) (found []Violation) {
 	var want Counts
@@ -130,9 +139,10 @@ func (l *Ledger) CheckRow(conv string, row Row) (found []Violation) {
 		switch {
 		case r.Conv != conv:
 		case !row.isUnread(&r.Message):
-			if r.awaitsUser() {
-				found = append(found, Violation{"read_unseen", fmt.Sprintf("%+v is read, but was neither shown nor marked as read", r.Message)})
-			}
+			found = append(found, r.checkNoticed()...)
+		case r.Thread == 0 && slices.Contains(row.Seen, r.Seq):
+			want.Unread++
+			found = append(found, r.checkNoticed()...)
 		case r.Thread != 0:
 			threads[r.Thread] = true
 		case r.Kind == Mention:

@@ -163,7 +163,7 @@ func (c *conv) marks() {
 		case op.Outcome != OK:
 		case op.Kind == Mark:
 			read[op.User] = append(read[op.User], fact{op.Return, min(op.Upto, known(steps, op.Call).seq), "mark", op.ID})
-		case op.Kind == Append: // sending a message also advances the sender's read position
+		case op.Kind == Append && !op.KeepUnread: // sending a message also advances the sender's read position
 			read[op.User] = append(read[op.User], fact{op.Return, op.Seq, "message", op.ID})
 		}
 	}

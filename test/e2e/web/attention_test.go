@@ -295,7 +295,11 @@ func (d *day) readRows() (rows map[string]check.Row, badge int) {
 		thread, err := d.tablet.Following(d.Context(), room.id, room.root)
 		d.must(nil, err)
 		counts := check.Counts{Unread: int(row.Unread), Mentions: int(row.Mentions), Threads: int(row.Threads)}
-		rows[string(room.id)] = check.Row{Read: uint64(row.Read), ThreadUnreadFrom: map[uint64]uint64{uint64(room.root): uint64(thread.UnreadFrom)}, Counts: counts}
+		state := check.Row{Read: uint64(row.Read), ThreadUnreadFrom: map[uint64]uint64{uint64(room.root): uint64(thread.UnreadFrom)}, Counts: counts}
+		for _, seq := range row.Seen {
+			state.Seen = append(state.Seen, uint64(seq))
+		}
+		rows[string(room.id)] = state
 		switch {
 		case room.muted:
 		case room.kind == chat.Channel:

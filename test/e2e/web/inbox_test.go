@@ -5,11 +5,13 @@ package web
 import (
 	"fmt"
 	"net/http"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
+	"github.com/chatnode/chatnode/wire"
 )
 
 const (
@@ -31,7 +33,7 @@ func TestInbox(t *testing.T) {
 		run  func(writer)
 	}{
 		{"one-by-one", inboxOneByOne}, {"kinds", inboxKinds}, {"replies", inboxReplies}, {"backlog", inboxBacklog},
-		{"reactions", inboxReactions}, {"direct", inboxDirect},
+		{"reactions", inboxReactions}, {"opened", inboxOpened}, {"direct", inboxDirect},
 	} {
 		ok := t.Run(string(tt.conv), func(t *testing.T) {
 			w := writer{within(t, ann), c, bob, tt.conv}
@@ -78,6 +80,37 @@ func inboxOneByOne(w writer) {
 	w.expects(earlierTexts, "text(e)", "second|in a thread|first")
 	w.clicks(unreadLink)
 	w.expects(".unread-groups .text", "text(e)", "chatter")
+	w.clicks(mentionsLink)
+}
+
+// inboxOpened: each item counts, and leaves the inbox when ann opens it. The messages above it stay unread.
+func inboxOpened(w writer) {
+	phone := program(w.t, w.cluster, "ann")
+	defer func() { _ = phone.Close() }()
+	read := sendAs(w.t, w.bob, client.Message{Conv: w.conv, Text: "read"})
+	question := sendAs(w.t, phone, client.Message{Conv: w.conv, Text: "question", KeepUnread: true})
+	w.must(nil, phone.Mark(w.t.Context(), wire.Mark{Conv: w.conv, Read: read}))
+	for _, text := range []string{"early", strings.Repeat("words ", 80) + "at last @ann"} {
+		w.receivesMany(40, client.Message{})
+		w.mentionsAnn(text, 0)
+	}
+	w.receivesMany(40, client.Message{})
+	sendAs(w.t, w.bob, client.Message{Conv: w.conv, Text: "answer", Target: question})
+	w.expects(inboxTexts, "text(e)", "early|…words words words words words at last @ann|answer")
+	w.expects(inboxTotal, "text(e)", "3 new")
+
+	for i, text := range []string{"at last", "early", "answer"} {
+		call[bool](w.person, "press", ".inbox .fresh > button:first-child", text)
+		w.expects(inboxTotal, "text(e)", []string{"2 new", "1 new", ""}[i])
+	}
+	feed, err := phone.Feed(w.t.Context(), client.FeedQuery{})
+	w.must(nil, err)
+	if row := feed.Rows[0]; row.Conv != w.conv || row.Read != read {
+		w.t.Errorf("the row is %+v, want the read position %d", row, read)
+	}
+	call[bool](w.person, "press", rowOf(string(w.conv)), "")
+	w.expects("li.unread + .msg .text", "text(e)", "0") // not her own message
+	w.clicks(unreadLink)
 	w.clicks(mentionsLink)
 }
 

@@ -2,6 +2,7 @@
 // Leads to messages that are not on the screen: unread replies, mentions, and search results inside threads.
 import { useEffect, useRef, useState } from "react";
 import { threadOf } from "../message.js";
+import { isUnseen } from "../notify.js";
 import { threadState } from "../threads.js";
 import { repliesOf } from "../timeline.js";
 import { useChat } from "./provider.js";
@@ -23,7 +24,7 @@ export function useUnreadTargets(conv) {
     };
     const showMention = async () => {
         const { hits } = await chat.mentions({ conv, limit: mentionsMax });
-        const unread = hits.map(({ seq }) => seq).filter((seq) => seq > row.read).reverse();
+        const unread = hits.map(({ seq }) => seq).filter((seq) => isUnseen(row, seq)).reverse();
         visited.current = unread.find((seq) => seq > visited.current) ?? unread[0] ?? row.read + 1;
         await jumpTo(visited.current);
     };

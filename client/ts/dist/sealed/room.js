@@ -10,7 +10,7 @@ import { writer } from "./statement.js";
 import { Writer } from "./writer.js";
 // These requests contain no confidential data and are sent as they are. Unknown request types are rejected, so
 // that they cannot leak plaintext.
-const harmless = ["proof", "pin", "unpin", "delete", "thread", "follow", "unfollow", "mark_thread", "mark_reactions", "set"];
+const harmless = ["proof", "pin", "unpin", "delete", "thread", "follow", "unfollow", "mark_thread", "mark_reactions", "mark_seen", "set"];
 const tendWithin = 3000; // maximum random delay in ms, so that not all members repair the same key
 const membersReadFor = 60_000;
 const reactorPagesMax = 10;

@@ -174,7 +174,7 @@ export class InboxRows {
             return row;
         }
         const unread = read >= (row.last?.seq ?? row.head) ? 0 : Math.max(0, Math.min(row.unread, row.msg_no - counted));
-        return { ...row, read, unread, ...(!unread && { mentions: undefined, mentioned: undefined }) };
+        return { ...row, read, unread, ...(!unread && { mentions: undefined, mentioned: undefined, replies: undefined }) };
     }
     #end() {
         this.#generation++;

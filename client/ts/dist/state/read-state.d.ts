@@ -37,6 +37,8 @@ export declare class ReadState {
     locate(): void;
     /** Moves the position forward. */
     mark(seq: number): void;
+    /** Stops counting a message as a mention or reply, although those before it stay unread. After a failure, the next call tries again. */
+    markSeen(seq: number): void;
     /** Tells the inbox what remains unread until the server has the position. Call it after the user's own messages, which must not count. */
     recount(): void;
     /** Marks everything that is loaded as read, because the user has asked for it. */

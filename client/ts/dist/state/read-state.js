@@ -1,4 +1,3 @@
-// How far the user has read a conversation. reading.ts decides when that changes.
 import { isUnconfirmed, receiptsMax } from "./delivery.js";
 import { paced } from "./paced.js";
 const crowdPause = 10_000; // ms between two marks; thousands of clients react to each entry of a crowded conversation
@@ -13,6 +12,7 @@ export class ReadState {
     /** Whether opening the conversation has removed its flag "marked as unread". */
     wasFlagged = false;
     #marked = 0;
+    #sentAsSeen = new Set();
     #confirmed = 0; // the latest mark that was sent only for its receipt
     #marks = paced((seqs) => this.timeline.client.mark({ conv: this.timeline.id, read: seqs.at(-1) }), () => (this.timeline.crowded && this.timeline.opened ? crowdPause : 0));
     constructor(timeline) {
@@ -68,6 +68,14 @@ export class ReadState {
         this.recount();
         this.#marks.add([seq]);
     }
+    /** Stops counting a message as a mention or reply, although those before it stay unread. After a failure, the next call tries again. */
+    markSeen(seq) {
+        const { client, id } = this.timeline;
+        if (!client.has("seen_messages") || this.#sentAsSeen.has(seq))
+            return;
+        this.#sentAsSeen.add(seq);
+        client.request({ type: "mark_seen", conv: id, target: seq }).catch((error) => error.retry && this.#sentAsSeen.delete(seq));
+    }
     /** Tells the inbox what remains unread until the server has the position. Call it after the user's own messages, which must not count. */
     recount() {
         const { id, log, row, inbox } = this.timeline;
@@ -108,5 +116,6 @@ export class ReadState {
         this.from = undefined;
         this.skipped = this.wasFlagged = false;
         this.#marked = this.#confirmed = 0;
+        this.#sentAsSeen.clear();
     }
 }

@@ -14,6 +14,8 @@ export declare class ThreadReadState extends ReadState {
     locate(): void;
     /** The position is sent once the inbox shows unread replies. */
     mark(seq: number): void;
+    /** A thread counts once, however many of its replies are unread. */
+    markSeen(): void;
     /** The flag belongs to the conversation. */
     clearFlag(): void;
     reset(): void;

@@ -42,6 +42,8 @@ export class ThreadReadState extends ReadState {
         this.#reported = this.#seen;
         markThread(client, id, this.#seen, of).catch(() => (this.#reported = 0));
     }
+    /** A thread counts once, however many of its replies are unread. */
+    markSeen() { }
     /** The flag belongs to the conversation. */
     clearFlag() { }
     reset() {

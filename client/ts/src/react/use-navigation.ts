@@ -3,6 +3,7 @@
 import { useEffect, useRef, useState } from "react";
 import type { Client } from "../client.js";
 import { threadOf } from "../message.js";
+import { isUnseen } from "../notify.js";
 import { threadState } from "../threads.js";
 import { repliesOf } from "../timeline.js";
 import { useChat } from "./provider.js";
@@ -39,7 +40,7 @@ export function useUnreadTargets(conv: string): UnreadTargets {
   };
   const showMention = async () => {
     const { hits } = await chat.mentions({ conv, limit: mentionsMax });
-    const unread = hits.map(({ seq }) => seq).filter((seq) => seq > row.read).reverse();
+    const unread = hits.map(({ seq }) => seq).filter((seq) => isUnseen(row, seq)).reverse();
     visited.current = unread.find((seq) => seq > visited.current) ?? unread[0] ?? row.read + 1;
     await jumpTo(visited.current);
   };

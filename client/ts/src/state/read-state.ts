@@ -1,4 +1,5 @@
 // How far the user has read a conversation. reading.ts decides when that changes.
+import type { ChatError } from "../errors.js";
 import { isUnconfirmed, receiptsMax } from "./delivery.js";
 import type { LiveTimeline } from "./live-timeline.js";
 import { paced } from "./paced.js";
@@ -26,6 +27,7 @@ export class ReadState {
   wasFlagged = false;
 
   #marked = 0;
+  readonly #sentAsSeen = new Set<number>();
   #confirmed = 0; // the latest mark that was sent only for its receipt
   readonly #marks = paced<number>(
     (seqs) => this.timeline.client.mark({ conv: this.timeline.id, read: seqs.at(-1) }),
@@ -90,6 +92,14 @@ export class ReadState {
     this.#marks.add([seq]);
   }
 
+  /** Stops counting a message as a mention or reply, although those before it stay unread. After a failure, the next call tries again. */
+  markSeen(seq: number): void {
+    const { client, id } = this.timeline;
+    if (!client.has("seen_messages") || this.#sentAsSeen.has(seq)) return;
+    this.#sentAsSeen.add(seq);
+    client.request({ type: "mark_seen", conv: id, target: seq }).catch((error: ChatError) => error.retry && this.#sentAsSeen.delete(seq));
+  }
+
   /** Tells the inbox what remains unread until the server has the position. Call it after the user's own messages, which must not count. */
   recount(): void {
     const { id, log, row, inbox } = this.timeline;
@@ -132,5 +142,6 @@ export class ReadState {
     this.from = undefined;
     this.skipped = this.wasFlagged = false;
     this.#marked = this.#confirmed = 0;
+    this.#sentAsSeen.clear();
   }
 }

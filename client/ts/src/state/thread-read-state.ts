@@ -52,6 +52,9 @@ export class ThreadReadState extends ReadState {
     markThread(client, id, this.#seen, of).catch(() => (this.#reported = 0));
   }
 
+  /** A thread counts once, however many of its replies are unread. */
+  override markSeen(): void {}
+
   /** The flag belongs to the conversation. */
   override clearFlag(): void {}
 

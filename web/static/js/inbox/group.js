@@ -1,7 +1,9 @@
 // The unread mentions and replies of one conversation in the inbox, the oldest first.
 import { html, useRef, useState } from "../ui/view.js";
-import { writtenAt } from "../../sdk/index.js";
+import { contentOf, structureOf, writtenAt } from "../../sdk/index.js";
+import { highlightsOf } from "../../sdk/messages/highlight.js";
 import { addressedOf } from "../../sdk/notify.js";
+import { userGroupsOf } from "../../sdk/state/user-groups.js";
 import { errorText } from "../i18n/error-text.js";
 import { t } from "../i18n/translate.js";
 import { since } from "../lib/format.js";
@@ -19,18 +21,32 @@ import { inOrder, isSeparable, lastOf, markAllItems } from "./items.js";
 /** @typedef {Pick<PageProps, "model" | "open" | "selected">} Shared */
 
 const excerptLength = 200; // where `inOneLine` cuts
+const visibleLength = 80; // characters of an excerpt that even a phone shows
 
-/** @param {{message: Noted}} props */
-export function Excerpt({ message }) {
-  const line = inOneLine(message);
-  return html`<span class="excerpt" dir=${directionOfLine(line)}>${line}${line.length >= excerptLength && "…"}</span>`;
+/** `start` is the index in the text at which the excerpt begins. @param {{message: Noted, start?: number}} props */
+export function Excerpt({ message, start = 0 }) {
+  const line = inOneLine(message, start);
+  return html`<span class="excerpt" dir=${directionOfLine(line)}>${start > 0 && "…"}${line}${line.length >= excerptLength && "…"}</span>`;
+}
+
+/** Returns where an excerpt must begin to show the mention of the user, after a few words. @param {PageProps["model"]} model @param {Noted} message */
+function startOfExcerpt({ me, client, people }, message) {
+  const { text, edited } = contentOf(message, message.note);
+  const name = (/** @type {string} */ user) => people.name(user);
+  const person = (/** @type {string} */ user) => ({ user, name: name(user) });
+  const context = { me, members: new Set(), complete: false, groups: userGroupsOf(client).all, name, person };
+  const from = highlightsOf(text, { ...structureOf(message), editedText: edited ? text : undefined }, context)
+    .find((mention) => mention.me)?.from ?? 0;
+  return from > visibleLength ? (text.slice(0, from).match(/(?<=\s)\S.{0,40}$/su)?.index ?? from) : 0;
 }
 
 /** @param {{model: PageProps["model"], message: Noted}} props */
 const Message = ({ model, message }) => html`
   <span class="line"><b class="cut" dir="auto" translate="no">${model.people.name(message.sender)}</b>
     <time class="soft num">${since(writtenAt(message))}</time></span>
-  ${isBlocked(model, message.sender) ? html`<i class="excerpt">${t("thread.blockedMessage")}</i>` : html`<${Excerpt} message=${message} />`}`;
+  ${isBlocked(model, message.sender)
+    ? html`<i class="excerpt">${t("thread.blockedMessage")}</i>`
+    : html`<${Excerpt} message=${message} start=${startOfExcerpt(model, message)} />`}`;
 
 /** @param {Shared & {item: Item, unread: boolean, onMark?: (event: Event) => void}} props */
 function ItemRow({ model, open, selected, item, unread, onMark }) {

@@ -1,5 +1,6 @@
 // Reads the unread mentions and replies of one conversation, and marks them as read.
 import { isImported, threadOf } from "../../sdk/index.js";
+import { isUnseen } from "../../sdk/notify.js";
 import { isLiving } from "../../sdk/state/entries.js";
 import { pageEntries, readPage } from "../../sdk/state/history.js";
 import { markConversationsRead } from "../../sdk/state/mark-read.js";
@@ -61,14 +62,15 @@ async function readInTimeline(client, conv, seqs, limit) {
 }
 
 /** Reads what others have replied in a thread since the user's position. @param {Client} client @param {FeedRow} row @param {number} latest */
-async function readReplies(client, { conv, read }, latest) {
+async function readReplies(client, row, latest) {
+  const { conv } = row;
   let { entries, upTo, more } = await readUnreadReplies(client, conv, latest, repliesPerPage);
   for (let pages = 1; more && pages < repliesMax / repliesPerPage; pages++) {
     const page = await readPage(client, conv, { view: "thread", target: latest, after: upTo, limit: repliesPerPage });
     [entries, upTo, more] = [[...entries, ...page.entries], page.entries.at(-1)?.seq ?? upTo, !!page.more];
   }
-  const isUnread = (/** @type {Noted} */ reply) => isLiving(reply) && !isImported(reply) && reply.sender !== client.user && (reply.only || reply.seq > read);
-  return { entries: entries.filter(isUnread), upTo };
+  const fromOthers = entries.filter((reply) => isLiving(reply) && !isImported(reply) && reply.sender !== client.user);
+  return { entries: fromOthers.filter(({ only, seq }) => only || isUnseen(row, seq)), upTo };
 }
 
 /**
@@ -91,7 +93,7 @@ export async function readItems(client, row, limit) {
   const threads = await Promise.all(latest.slice(0, limit).map(({ seq }) => readReplies(client, row, seq)));
   const floor = Math.min(read, ...threads.map(({ entries }) => (entries[0]?.seq ?? Infinity) - 1));
   const mentions = await mentionsAfter(client, row, floor);
-  const inTimeline = row.mentions ? await readInTimeline(client, conv, mentions.filter((seq) => seq > read), limit + 1) : [];
+  const inTimeline = row.mentions ? await readInTimeline(client, conv, mentions.filter((seq) => isUnseen(row, seq)), limit + 1) : [];
   const items = [
     ...inTimeline.map((message) => ({ key: `${conv} ${message.seq}`, conv, seq: message.seq, messages: [message] })),
     ...threads.flatMap((thread) => itemOfThread(conv, thread, mentions)),
@@ -130,7 +132,7 @@ export const markReactions = (client, { conv, reacted }, target) => client.reque
 export async function markAllItems(client, row) {
   if (row.mentions) {
     const { seqs } = await mentionsIn(client, row.conv, { limit: hitsPerPage });
-    await markTimeline(client, row, seqs.find((seq) => seq <= row.head && seq > row.read) ?? row.head);
+    await markTimeline(client, row, seqs.find((seq) => seq <= row.head && isUnseen(row, seq)) ?? row.head);
   }
   if (row.answer) await markThread(client, row.conv, row.head);
   if (row.reacted) await markReactions(client, row);

@@ -1,5 +1,5 @@
 // The unread items of the conversations that the inbox shows. They are read again when a conversation's row changes.
-import { addressedOf } from "../../sdk/notify.js";
+import { addressedOf, isUnseen } from "../../sdk/notify.js";
 import { errorText } from "../i18n/error-text.js";
 import { Observable } from "../lib/observable.js";
 import { markItems, readItems } from "./items.js";
@@ -86,7 +86,7 @@ export class InboxStore extends Observable {
     if (!row || seq > row.head) return !row;
     if (!addressedOf(row)) return true;
     const loaded = this.get(conv);
-    if (!loaded || loaded.more || loaded.error || seq > loaded.head) return seq <= row.read && seq > (row.answer ?? 0);
+    if (!loaded || loaded.more || loaded.error || seq > loaded.head) return !isUnseen(row, seq) && seq > (row.answer ?? 0);
     return !loaded.items.some(({ messages }) => messages.some((message) => message.seq === seq));
   }
 
@@ -96,8 +96,8 @@ export class InboxStore extends Observable {
   }
 
   /** @param {FeedRow} row */
-  #versionOf({ conv, read, mentions, threads, answer }) {
-    return [read, mentions, threads, answer, this.#limitOf(conv), this.#model.privacy?.locked].join();
+  #versionOf({ conv, read, mentions, threads, replies, answer }) {
+    return [read, mentions, threads, replies, answer, this.#limitOf(conv), this.#model.privacy?.locked].join();
   }
 
   /** @param {FeedRow} row */

@@ -25,11 +25,11 @@ export const directionOf = (text, mentions) => textDirection(text, mentions(text
 /** Like `directionOf`, for an excerpt whose mentions are not known. @param {string} line */
 export const directionOfLine = (line) => directionOf(line.replace(/[@＠]\S+/g, ""), () => []);
 
-/** Summarizes a message in one line. */
-export function inOneLine(message) {
+/** Summarizes a message in one line, from the index `start` of its text. */
+export function inOneLine(message, start = 0) {
   if (isErased(message)) return t("messages.deleted");
   if (message.unreadable) return t("messages.encrypted");
-  return plainLine(textOf(message), typeOf(message)) || plainLine(describeFiles(filesOf(message)));
+  return plainLine(textOf(message).slice(start), typeOf(message)) || plainLine(describeFiles(filesOf(message)));
 }
 
 const anchor = (href, text) => html`<a href=${href} dir="ltr" target="_blank" rel="noopener noreferrer" onClick=${openHere}>${text}</a>`;

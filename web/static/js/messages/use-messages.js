@@ -58,10 +58,12 @@ export function useMessages({ model, room, log = room.log, draft, jump, openThre
     const shown = entries.filter((entry) => isMessage(entry) || (isSystemMessage(entry) && !room.hides?.(entry)));
     return [...gather(model.privacy?.fold(shown, made.current) ?? shown, made.current), ...pending.filter((message) => thread || showsOutside(message))];
   };
+  // The user's own messages can follow the read position, but they are not new.
+  const firstNew = from && (log.entries.find((entry) => entry.seq >= from.seq && entry.sender !== model.me) ?? from).seq;
   const render = (item, before, after) => {
     borrowTime(item, before);
-    const isFirstNew = from && item.seq >= from.seq && !(before?.seq >= from.seq);
-    const beforeNew = from && after?.seq >= from.seq && !(item.seq >= from.seq);
+    const isFirstNew = from && item.seq >= firstNew && !(before?.seq >= firstNew);
+    const beforeNew = from && after?.seq >= firstNew && !(item.seq >= firstNew);
     const dayIsImplied = quoted && !before && day(writtenAt(item)) === day(Date.now()); // an excerpt that begins today needs no heading
     return [
       newDay(before, item) && !dayIsImplied && html`<${DaySeparator} key=${`day ${keyOf(item)}`} item=${item} onPick=${onDay} />`,
@@ -76,7 +78,7 @@ export function useMessages({ model, room, log = room.log, draft, jump, openThre
   };
   const version = useMemo(
     () => ({}),
-    [common, from?.seq, status.now, room.receipts, room.info?.policy, room.quotes.all, room.draftedThreads.join(), messageLayout()],
+    [common, firstNew, status.now, room.receipts, room.info?.policy, room.quotes.all, room.draftedThreads.join(), messageLayout()],
   );
   const over = [
     failure &&

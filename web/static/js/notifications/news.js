@@ -1,5 +1,6 @@
 // Finds the messages behind a change of a conversation's row, and chooses among them as the server does for a push notification.
 import { ChatError, isImported, notifyOf, threadOf } from "../../sdk/index.js";
+import { isUnseen } from "../../sdk/notify.js";
 import { entryOf, isLiving } from "../../sdk/state/entries.js";
 import { pageEntries, readPage } from "../../sdk/state/history.js";
 
@@ -60,7 +61,7 @@ export async function findNews(model, row, old) {
 
   const replies = answer > after ? (await latestReplies(client, conv)).filter(({ seq }) => seq > after) : [];
   const isUnread = (/** @type {Noted} */ message) =>
-    message.only ? replies.some((reply) => threadOf(reply) === threadOf(message)) : message.seq > row.read;
+    message.only ? replies.some((reply) => threadOf(reply) === threadOf(message)) : isUnseen(row, message.seq);
   const mentionsAfter = gainedMention(row, old) ? Math.min(after, row.read) : after;
   const mayMention = (row.mentions || replies.length) && model.has("search");
   const mentions = [];

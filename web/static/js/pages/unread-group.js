@@ -1,6 +1,7 @@
 // One conversation on the page of unread messages.
 import { html, useLayoutEffect, useMemo, useRef, useState } from "../ui/view.js";
 import { threadOf } from "../../sdk/message.js";
+import { isUnseen } from "../../sdk/notify.js";
 import { mentionsUser } from "../../sdk/reading.js";
 import { markConversationsRead } from "../../sdk/state/mark-read.js";
 import { markThread } from "../../sdk/threads.js";
@@ -58,7 +59,7 @@ function revealStart(group) {
  * @param {Props["model"]} model @param {Pick<import("./use-unread.js").Unread, "row" | "messages" | "threads">} unread
  */
 async function markShown({ client }, { row, messages, threads }) {
-  const shownMentions = messages.filter((message) => message.seq > row.read && mentionsUser(client, message)).length;
+  const shownMentions = messages.filter((message) => isUnseen(row, message.seq) && mentionsUser(client, message)).length;
   const hidesMention = shownMentions < (row.mentions ?? 0);
   const head = hidesMention ? (messages.at(-1)?.seq ?? row.read) : row.head;
   const marks = threads.map(({ upTo }) => markThread(client, row.conv, upTo, upTo));

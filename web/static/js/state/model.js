@@ -29,8 +29,8 @@ const storageWithin = 10_000; // ms; a storage that hangs must not keep the page
  */
 const digestOf = ({ row, listed }) => ({
   identity: [row.title, row.others, row.kind, row.role, row.deleted, row.channel_archived].join(),
-  standing: [listed, row.time, row.pinned, row.archived, row.unread > 0, row.mentioned, row.threads, row.answer, row.marked_unread, row.muted_until, row.notify]
-    .join(),
+  standing: [listed, row.time, row.pinned, row.archived, row.unread > 0, row.mentioned, row.threads, row.replies, row.answer, row.marked_unread,
+    row.muted_until, row.notify].join(),
 });
 
 // What a signed-in user has in this page: conversations, people and the connection.
