@@ -356,7 +356,10 @@ func (v *MarkReactionsRequest) Check() error {
 
 // Check implements [Request].
 func (v *MarkSeenRequest) Check() error {
-	return cmp.Or(v.Header.Check(), require(v.Target != 0, "target must be the sequence number of the message that was seen"))
+	if err := v.Header.Check(); err != nil {
+		return err
+	}
+	return require(v.Target != 0, "target must be the sequence number of the message that was seen")
 }
 
 // Check implements [Request].

@@ -128,7 +128,7 @@ func (r *reacting) vote(text, replaced string) (string, fsm.Result, error) {
 	return replaced, fsm.Result{}, err
 }
 
-// ClosePoll ends the voting in a poll, for good. Below feature level 9, only its author can do that, and from then on whoever may delete it.
+// ClosePoll permanently ends the voting in a poll. Below feature level 9, only its author can do that, and from then on whoever may delete it.
 type ClosePoll struct {
 	Conv     chat.ConvID
 	Sender   chat.UserID

@@ -204,7 +204,8 @@ func (m *Model) Feed(u chat.UserID) (feed []reads.FeedRow) {
 			Read: mark.Read, Delivered: mark.Delivered, MutedUntilMS: mark.MutedUntilMS, Card: card,
 		}
 		for _, e := range mentions {
-			if e.Conv == id && mark.unseen(e.Seq) && s.member() && !uncounted(c.Entries[e.Seq-1]) && c.Entries[e.Seq-1].Structure().Everyone != chat.EveryoneAll {
+			unseen := e.Conv == id && mark.unseen(e.Seq) && s.member()
+			if unseen && !uncounted(c.Entries[e.Seq-1]) && c.Entries[e.Seq-1].Structure().Everyone != chat.EveryoneAll {
 				row.Mentions++
 			}
 		}

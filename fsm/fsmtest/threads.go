@@ -78,7 +78,8 @@ func (c *Conversation) UnreadAnswers(u chat.UserID) (list []chat.Entry) {
 		if e.Type != chat.Message || e.Target == 0 || e.Erased() || e.Device == chat.ImportDevice {
 			continue
 		}
-		if read, follows := c.followers[c.Thread(e.Seq)][u]; follows && e.Seq > read && (e.ThreadOnly || c.Marks[u].unseen(e.Seq)) {
+		read, follows := c.followers[c.Thread(e.Seq)][u]
+		if isBehind := follows && e.Seq > read; isBehind && (e.ThreadOnly || c.Marks[u].unseen(e.Seq)) {
 			list = append(list, e)
 		}
 	}

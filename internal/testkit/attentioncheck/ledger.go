@@ -131,7 +131,7 @@ func (r *record) checkNoticed() []Violation {
 	return []Violation{{"read_unseen", fmt.Sprintf("%+v is read, but was neither shown nor marked as read", r.Message)}}
 }
 
-// CheckRow checks the rules `read_unseen` and `count`. Read the row before recording what was shown, because reading may go on meanwhile.
+// CheckRow checks the rules `read_unseen` and `count`. Read the row before recording what was shown, because the user may still be reading.
 func (l *Ledger) CheckRow(conv string, row Row) (found []Violation) {
 	var want Counts
 	threads := map[uint64]bool{}

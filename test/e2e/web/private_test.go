@@ -174,6 +174,7 @@ func TestPrivate(t *testing.T) {
 	ann.do("write", "Unread oolong, @bob")
 	bob.do("press", mentionsLink, "")
 	bob.do("says", ".inbox .fresh", "Unread oolong")
+	bob.do("says", ".inbox .kind", "🎉 1")
 	bob.do("press", unreadLink, "")
 	bob.do("says", ".unread-groups .msg", "Unread oolong")
 	bob.do("menu", "Unread oolong")

@@ -37,7 +37,7 @@ function startOfExcerpt({ me, client, people }, message) {
   const context = { me, members: new Set(), complete: false, groups: userGroupsOf(client).all, name, person };
   const from = highlightsOf(text, { ...structureOf(message), editedText: edited ? text : undefined }, context)
     .find((mention) => mention.me)?.from ?? 0;
-  return from > visibleLength ? (text.slice(0, from).match(/(?<=\s)\S.{0,40}$/su)?.index ?? from) : 0;
+  return from > visibleLength ? (text.slice(0, from).match(/(?<=\s)\S.{0,40}$/u)?.index ?? from) : 0;
 }
 
 /** @param {{model: PageProps["model"], message: Noted}} props */
