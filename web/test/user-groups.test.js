@@ -26,6 +26,11 @@ test("only a user group that the message mentioned is highlighted", () => {
   assert.deepEqual(marks.map(({ name, me }) => [name, me]), [["support", true], ["bob", false]]);
 });
 
+test("a deleted user group is no person, also where the members are unknown", () => {
+  const context = { me: "ann", members: new Set(), complete: false, person: (user) => ({ user }), name: String, unknown: (user) => user === "gone" };
+  assert.deepEqual(highlightsOf("@gone @bob", { mentions: ["gone", "bob"] }, context).map(({ name }) => name), ["bob"]);
+});
+
 test("the sender learns who is absent, or that too many would be notified", () => {
   const hintsFor = (count) =>
     groupHints({ text: "@support" }, audience, { get: () => ({ present_count: count, absent: [..."abcdef"], absent_count: 20 }) }, String);

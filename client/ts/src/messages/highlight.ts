@@ -23,6 +23,8 @@ export interface MentionContext {
   person(user: string): Person;
   /** Returns the name to display, and requests it if it is unknown. */
   name(user: string): string;
+  /** Returns whether the server has reported that no one has signed in with an ID. */
+  unknown?(user: string): boolean;
 }
 
 /**
@@ -34,7 +36,8 @@ export function highlightsOf(text: string, { mentions = [], everyone, editedText
   const { me, members, complete } = context;
   const groupOf = (word: string) => (members.has(word) ? undefined : context.groups?.get(word.toLowerCase()));
   const handles = mentions.flatMap((word) => groupOf(word)?.handle ?? []);
-  const named = mentions.filter((user) => (!complete || members.has(user)) && !groupOf(user));
+  const mayBeMember = (user: string) => members.has(user) || (!complete && !context.unknown?.(user)); // a deleted user group is unknown
+  const named = mentions.filter((user) => mayBeMember(user) && !groupOf(user));
   for (const user of named) context.name(user);
   const anyMember = editedText && members.size * editedText.length < comparisonsMax;
   const people = [...named, ...(anyMember ? members : [])].map((user) => context.person(user));

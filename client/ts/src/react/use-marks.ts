@@ -15,7 +15,7 @@ import { useChat } from "./provider.js";
 import { useFeature } from "./settings.js";
 import { useUserGroups } from "./use-user-groups.js";
 
-type Names = Pick<MentionContext, "name" | "person">;
+type Names = Pick<MentionContext, "name" | "person" | "unknown">;
 
 const crowdedMaxAge = 3_600_000; // ms; a mention must not cause a request from every member of a large channel
 
@@ -33,10 +33,17 @@ export function useCustomEmoji(conv: string, needed = true): (text: string) => E
 /** Loads the names of some users. The result is the same object until one of them changes. */
 function useNames(users: string[]): Names {
   const people = peopleOf(useChat());
-  const json = useNamed((label) => JSON.stringify(users.map((user) => [user, [label(user), people.getSnapshot().get(user)?.name ?? user]])));
+  const json = useNamed((label) => JSON.stringify(users.map((user) => {
+    const { name = user, unknown } = people.getSnapshot().get(user) ?? {};
+    return [user, { label: label(user), name, unknown }];
+  })));
   return useMemo(() => {
-    const names = new Map<string, [label: string, name: string]>(JSON.parse(json));
-    return { name: (user) => names.get(user)?.[0] ?? user, person: (user) => ({ user, name: names.get(user)?.[1] }) };
+    const names = new Map<string, { label: string; name: string; unknown?: boolean }>(JSON.parse(json));
+    return {
+      name: (user) => names.get(user)?.label ?? user,
+      person: (user) => ({ user, name: names.get(user)?.name }),
+      unknown: (user) => !!names.get(user)?.unknown,
+    };
   }, [json]);
 }
 

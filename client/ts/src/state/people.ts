@@ -15,6 +15,8 @@ export interface PersonState extends KnownProfile {
   name: string;
   /** The presence. It is `unknown` unless the user is tracked with `presence`. */
   presence: PresenceState;
+  /** @internal No one has signed in with this ID. It may be the handle of a deleted user group. */
+  unknown?: boolean;
 }
 
 interface Tracked {
@@ -82,7 +84,8 @@ export class People {
 
   #personOf(user: string, old: PersonState | undefined): PersonState {
     const profile = this.client.state.phase === "online" ? this.profiles.need(user) : this.profiles.profile(user);
-    const person = { ...profile, user, name: profile?.name || user, presence: this.client.presenceOf(user) };
+    const unknown = this.profiles.reportedUnknown(user) && { unknown: true };
+    const person = { ...profile, ...unknown, user, name: profile?.name || user, presence: this.client.presenceOf(user) };
     return old && JSON.stringify(old) === JSON.stringify(person) ? old : person;
   }
 

@@ -73,6 +73,11 @@ export class Profiles extends Observable {
   /** Returns whether no one has signed in with this ID yet. */
   unknown(user: string): boolean {
     this.need(user);
+    return this.reportedUnknown(user);
+  }
+
+  /** Like `unknown`, but requests nothing. */
+  reportedUnknown(user: string): boolean {
     return this.#unknown.has(user);
   }
 

@@ -34,7 +34,7 @@ function viewOf({ key, user, group, everyone }, people) {
 
 /** Offers users whether or not they are members. @param {import("../state/model.js").Model} model @param {string} query @param {string[]} found */
 const suggestAnyone = ({ people, me }, query, found) =>
-  merged(knownAs(people, query, [me]), found, [me])
+  merged(knownAs(people, query, [me]).filter((user) => !people.unknown(user)), found, [me])
     .map((user) => ({ key: user, user, text: `@${user} `, typed: user === query }))
     .sort((a, b) => Number(b.typed) - Number(a.typed));
 

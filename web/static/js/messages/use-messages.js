@@ -106,7 +106,10 @@ function shared({ model, room, draft, setFailure, setDialog, leave, targetOf }) 
   const name = (user) => (user === me ? t("common.you") : people.name(user));
   const { members, complete } = rosterOf(audienceIn(model, room));
   const groups = userGroupsOf(client);
-  const context = { me, members, complete, groups: groups.all, person: (user) => people.person(user), name: (user) => people.name(user) };
+  const context = {
+    me, members, complete, groups: groups.all,
+    person: (user) => people.person(user), name: (user) => people.name(user), unknown: (user) => people.unknown(user),
+  };
   const mayBeNewGroup = (word) => !members.has(word) && (complete || (!groups.isHandle(word) && people.unknown(word)));
   const writable = room.lively && room.writable && !room.row.blocked;
   const pins = new Set(room.info?.pinned);

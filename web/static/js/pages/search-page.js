@@ -47,7 +47,8 @@ function useAddressForm(place) {
 function useSenders({ people, me }, room, chosen) {
   useEffect(() => void (room && !room.info && room.loadInfo()), [room]);
   return useMemo(() => {
-    const users = !room ? people.known() : room.crowded ? recentSenders(room.log) : (room.info?.members.map(({ user }) => user) ?? []);
+    const everyone = () => people.known().filter((user) => !people.unknown(user)); // such as the handle of a deleted user group
+    const users = !room ? everyone() : room.crowded ? recentSenders(room.log) : (room.info?.members.map(({ user }) => user) ?? []);
     return [...new Set([me, ...users, chosen || me])].map((user) => [user, people.name(user)]).sort(([, a], [, b]) => a.localeCompare(b, locale));
   }, [room, room?.info, chosen, people.version]);
 }

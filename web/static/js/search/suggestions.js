@@ -22,7 +22,7 @@ function valuesOf(model, { name, value }, encrypted, channels) {
   const begun = (suggestion) => suggestion[0].startsWith(`${name}:${value.toLowerCase()}`);
   if (name === "has") return contents.filter(begun);
   if (name === "from") {
-    const users = people.known().filter((user) => user !== me && fits(`${people.label(user)} ${user}`));
+    const users = people.known().filter((user) => user !== me && !people.reportedUnknown(user) && fits(`${people.label(user)} ${user}`));
     return [mine].filter(begun).concat(users.map((user) => [`${fromUser(user)} `, people.label(user)]));
   }
   if (name !== "in") return [[`${name}:${day(7)} `, t("search.date")]].filter(begun);
