@@ -34,5 +34,6 @@ export declare const pushDeviceOf: (client: Client) => string;
  * server cannot be reached to end the session, the promise rejects after the data has been deleted.
  *
  * It also removes the push subscription of the client's device if it can. Otherwise that remains until another user registers it.
+ * In the browser's other tabs, a `ChatProvider` with the same user closes its client too.
  */
 export declare function signOut(client: Client): Promise<void>;

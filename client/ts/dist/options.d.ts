@@ -15,7 +15,8 @@ export interface Options<S extends Sealer = Sealer> {
     /**
      * A bearer token, or a function that returns one. The client reuses a token until shortly before it expires, and then renews it without
      * disconnecting. `refused` is true if the server rejected the previous token. A client never changes its user: another user's token
-     * fails HTTP requests and stops reconnection, with the code `invalid`.
+     * fails HTTP requests and stops reconnection, with the code `invalid`. If nobody is signed in, the function should throw a `ChatError`
+     * with the code `unauthenticated`. Any other error counts as an outage.
      */
     token?: string | ((refused: boolean) => string | Promise<string>);
     /** The ID of the token's user. With it, the outbox can load stored messages before the client is connected. */

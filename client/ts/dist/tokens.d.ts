@@ -1,15 +1,23 @@
-/** Reuses an access token until shortly before it expires, and rejects the tokens of any user but the first. */
-export declare class Tokens {
+import { Observable } from "./state/observable.js";
+/**
+ * Reuses an access token until shortly before it expires, and rejects the tokens of any user but the first. It notifies its listeners when
+ * `checked` or `signedOut` changes.
+ */
+export declare class Tokens extends Observable {
     private readonly source;
     private user;
     /** When the current token is due for renewal, in Unix milliseconds. A token without a readable expiry is never reused. */
     due: number;
     /** The latest token that is known to be the user's. */
     checked: string;
-    /** Called when `checked` changes. */
-    changed: (() => void) | undefined;
     private token;
+    private denied;
+    private foreign;
     constructor(source: (refused: boolean) => string | Promise<string>, user: string);
+    /** Whether the application no longer has this user. That is not the case if the source is only out of order, or a token has expired. */
+    get signedOut(): boolean;
+    /** Records whether the application denies that the user is signed in. The source's next token overrules it. */
+    setDenied(denied: boolean): void;
     /** Throws unless `owner`, the user of `token`, is the client's user. */
     check(token: string, owner: string): void;
     /** Returns a token. `refused` is true if the server rejected the previous one. */

@@ -10,6 +10,7 @@ import type { Sealer } from "./sealer.js";
 import { Cache, caches } from "./state/cache.js";
 import { devices, storesPlaintext } from "./state/device.js";
 import { FileOutbox } from "./state/file-outbox.js";
+import { tellTabs } from "./state/tabs.js";
 import { deleteUserData, FileOutboxStorage } from "./state/unsent-files.js";
 import { clearCache, type Storage } from "./storage.js";
 
@@ -62,9 +63,11 @@ export const pushDeviceOf = (client: Client): string => created.get(client)?.opt
  * server cannot be reached to end the session, the promise rejects after the data has been deleted.
  *
  * It also removes the push subscription of the client's device if it can. Otherwise that remains until another user registers it.
+ * In the browser's other tabs, a `ChatProvider` with the same user closes its client too.
  */
 export async function signOut(client: Client): Promise<void> {
   client.close();
+  tellTabs(client, { signedOut: true });
   const { options, outbox } = created.get(client) ?? {};
   const device = options?.device || client.device;
   const unregister = () => client.http("DELETE", `/v1/devices/${encodeURIComponent(device)}/push`, undefined, { timeout: unregisterWithin });

@@ -57,7 +57,7 @@ export interface Message {
   poll?: NewPoll;
   /**
    * Leaves the messages and replies unread that the sender has not read. By default, sending marks them as read, unless the client is shown by
-   * the `MessageList` of a kit or by `useReading`. It has no effect without the server feature `keep_unread`.
+   * the components of a kit or by `useReading`. It has no effect without the server feature `keep_unread`.
    */
   keep_unread?: boolean;
   /**

@@ -138,26 +138,37 @@ func groupMentions(w writer) {
 }
 
 // groupIsNoPerson checks the lists of people after the Unread page, which does not know the members, has requested a profile for a handle.
+// A message stores only the handle, so "helpline", which nothing has, is what remains of a deleted user group.
 func groupIsNoPerson(w writer) {
 	w.visit("about:blank")
-	sendAs(w.t, w.bob, client.Message{Conv: w.conv, Text: "@helpdesk and @helper", Mentions: []chat.UserID{"helpdesk", "helper"}})
+	sendAs(w.t, w.bob, client.Message{Conv: w.conv, Text: "@helpdesk, @helpline and @helper", Mentions: []chat.UserID{"helpdesk", "helpline", "helper"}})
 	giveName(w.t, w.cluster, "helper", "Helper")
 	w.visit(w.cluster.Nodes[0].URL() + "/#unread")
 	call[string](w.person, "says", ".at[data-group]", "@helpdesk")
-	for _, place := range []struct{ field, text, list string }{
-		{".list .seek input", "help", ".finder .found"},
-		{".list .seek input", "from:help", ".finder .values"},
-		{talkBox, "/dm @help", "#offers"},
-	} {
-		if place.field == talkBox {
-			call[bool](w.person, "fill", ".list .seek input", "")
-			w.load("")
-		}
-		call[bool](w.person, "fill", place.field, place.text)
-		if offered := call[string](w.person, "wholeText", place.list, "Helper"); strings.Contains(offered, "helpdesk") {
-			w.t.Errorf("%q offers the user group as a person: %s", place.text, offered)
-		}
+	w.expects(".at", `wholeText(e).includes("helpline") ? "marked" : ""`, "|")
+	offersOnlyHelper := func(list string) {
+		w.t.Helper()
+		w.expects(list, `wholeText(e).match(/Helper|helpdesk|helpline/g)?.join()`, "Helper")
 	}
+	const finder = ".list .seek input"
+	call[bool](w.person, "fill", finder, "help")
+	offersOnlyHelper(".finder .found")
+	call[bool](w.person, "fill", finder, "from:help")
+	offersOnlyHelper(".finder .values")
+	call[bool](w.person, "fill", finder, "")
+
+	w.visit(w.cluster.Nodes[0].URL() + "/#search")
+	offersOnlyHelper("select[aria-label=From]")
+	w.load("")
+	for _, command := range []string{"/dm @help", "/invite @help"} {
+		call[bool](w.person, "fill", talkBox, command)
+		offersOnlyHelper("#offers")
+	}
+	call[bool](w.person, "fill", talkBox, "")
+	call[bool](w.person, "choose", "@helpline", "Forward")
+	call[bool](w.person, "fill", "dialog [type=search]", "help")
+	offersOnlyHelper(".picks")
+	confirm(w.person, "Cancel")
 }
 
 // encryptedGroupMention checks that the server learns the handle, but no other word.
@@ -197,4 +208,13 @@ func reactAudience(t *testing.T, s *reactSite, ann *person) {
 	w.expects("[data-group=helpdesk][data-me]", "text(e)", "@helpdesk")
 	accessible(ann)
 	shots(ann, "react user group")
+
+	// The handle is no person, and a long message does not hide it, although the user groups arrive after the message.
+	long := strings.Repeat("A line of the log\n", 60) + "What now, @helpdesk?"
+	sendAs(t, w.bob, client.Message{Conv: w.conv, Text: long, Mentions: []chat.UserID{"helpdesk"}})
+	call[bool](ann, "press", "[aria-label='New conversation']", "")
+	call[bool](ann, "fill", "dialog [role=combobox]", "helpdesk")
+	call[string](ann, "says", "dialog [role=status]", "No results")
+	s.enter(ann, "/shop", "Audience")
+	call[string](ann, "says", ".chatnode-expand", "Show less")
 }

@@ -96,7 +96,43 @@ func TestNativeScreens(t *testing.T) {
 	kim := open(chromium(t), t, s.url+"/native", phone())
 	nativeHistory(t, bob, kim)
 	nativeGroup(kim)
+	nativeWithoutParts(t, s, bob, kim)
+	nativeSignOut(t, s, kim)
 	noFaults(kim)
+}
+
+// nativeWithoutParts checks that nothing gets lost in an app that omits the message list or threads, or in the archive.
+func nativeWithoutParts(t *testing.T, s *reactSite, bob *client.Client, kim *person) {
+	t.Helper()
+	root := sendAs(t, bob, client.Message{Conv: "tea", Text: "@kim, are you there?", Mentions: []chat.UserID{"kim"}})
+	kim.visit(s.url + "/native")
+	inPage[bool](kim, "configure", map[string]any{"withoutList": true})
+	tap(kim, "Tea")
+	inPage[bool](kim, "send", "One more thing")
+	writer{person: kim, cluster: s.Cluster, bob: bob, conv: "tea"}.sent("One more thing")
+	s.keepsMention(t, "kim", "tea")
+
+	inPage[bool](kim, "configure", map[string]any{"features": map[string]bool{"threads": false}})
+	tap(kim, "Conversation options", "Archive", "Back", "Back")
+	sendAs(t, bob, client.Message{Conv: "tea", Text: "It has shipped", Target: root, ThreadOnly: true})
+	call[string](kim, "says", "button:has([aria-label='New replies in a thread'])", "Archived")
+	accessible(kim)
+	kim.shot("native archive")
+	tap(kim, "Archived", "Tea", "New replies")
+	inPage[bool](kim, "onScreen", "It has shipped")
+}
+
+// nativeSignOut checks that the conversations leave the screen when the app's server no longer has the user.
+func nativeSignOut(t *testing.T, s *reactSite, kim *person) {
+	t.Helper()
+	s.answerTokens(t, tokenRoute{life: renewsSoon})
+	kim.visit(s.url + "/native")
+	tap(kim, "Archived", "Tea")
+	shows(kim, "One more thing")
+	s.answerTokens(t, tokenRoute{status: http.StatusUnauthorized})
+	shows(kim, "Sign in again")
+	inPage[bool](kim, "lacks", "Tea")
+	call[bool](kim, "gone", "[data-testid=chatnode-message], textarea")
 }
 
 // nativeHistory checks that a long conversation opens at its first unread message, and that only what was on the screen counts as read.

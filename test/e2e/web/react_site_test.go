@@ -52,6 +52,7 @@ type reactSite struct {
 
 	url     string
 	mux     *http.ServeMux
+	route   atomic.Pointer[tokenRoute]
 	tokens  atomic.Int64 // issued so far
 	expired atomic.Bool  // the next token has already expired
 	blocked atomic.Bool  // the code that removes locations cannot be loaded
@@ -66,12 +67,19 @@ func startReactSite(t *testing.T, project string, nodes int, tokenLife time.Dura
 	s.Cluster = clustertest.Start(t, clustertest.Config{Nodes: nodes, Groups: 1, Args: append([]string{"--origins", s.url}, flags...)})
 	scheme, err := auth.NewHS256([]byte(clustertest.Secret), "")
 	noError(t, err)
+	s.route.Store(&tokenRoute{})
 	mux.HandleFunc("/token.txt", func(w http.ResponseWriter, r *http.Request) {
+		route := s.route.Load()
+		if route.status != 0 {
+			w.WriteHeader(route.status)
+			return
+		}
 		issued := time.Now()
 		if s.expired.Swap(false) {
 			issued = issued.Add(-tokenLife - 2*auth.Leeway)
 		}
-		token, err := scheme.Mint(auth.Principal{User: chat.UserID(cmp.Or(r.FormValue("user"), "ann"))}, issued, tokenLife)
+		user := cmp.Or(route.user, chat.UserID(r.FormValue("user")), "ann")
+		token, err := scheme.Mint(auth.Principal{User: user}, issued, cmp.Or(route.life, tokenLife))
 		if err != nil {
 			t.Error(err)
 		}
@@ -95,7 +103,7 @@ func startReactSite(t *testing.T, project string, nodes int, tokenLife time.Dura
 	addresses, err := json.Marshal(s.Addrs())
 	noError(t, err)
 	programs := map[string]string{"guide": guide}
-	for _, name := range []string{"custom", "encrypted", "host"} {
+	for _, name := range []string{"custom", "encrypted", "host", "shop"} {
 		programs[name] = readText(t, "testdata/react-"+name+".jsx")
 	}
 	for name, source := range programs {

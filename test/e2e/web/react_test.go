@@ -48,6 +48,10 @@ func TestReact(t *testing.T) {
 		{"buttons and commands", reactButtons},
 		{"polls", reactPolls},
 		{"host page", reactHostPage},
+		{"token route", reactTokenRoute},
+		{"other tabs", reactOtherTabs},
+		{"without parts", reactWithoutParts},
+		{"site styles", reactSiteStyles},
 		{"blocked code", reactBlockedCode},
 		{"offline", reactOffline},
 	} {
@@ -262,6 +266,7 @@ func reactOffline(t *testing.T, s *reactSite, ann *person) {
 	s.group(t, "plans", "Plans")
 	sendAs(t, bob, client.Message{Conv: "plans", Text: "A confidential plan"})
 	regretted := sendAs(t, bob, client.Message{Conv: "trip", Text: "A regretted remark"})
+	sendAs(t, bob, client.Message{Conv: "trip", Text: "By train?", Poll: &chat.NewPoll{Options: []string{"Yes", "No"}}})
 	sendAs(t, bob, client.Message{Conv: "trip", Text: "bob #1"})
 	s.enter(ann, "/guide", "Plans")
 	call[bool](ann, "keeps", `"type":"message"`)
@@ -270,6 +275,8 @@ func reactOffline(t *testing.T, s *reactSite, ann *person) {
 
 	node.Kill(t)
 	call[string](ann, "says", "[role=status]", "Connecting")
+	call[bool](ann, "press", ".chatnode-option", "Yes")
+	call[string](ann, "says", ".chatnode-options:has([role=alert])", "0 votes")
 	inPage[string](ann, "attach", "beach.png")
 	inPage[bool](ann, "post", mainPane, "ann #1", "ann #2")
 	inPage[string](ann, "attach", "blurred.png")

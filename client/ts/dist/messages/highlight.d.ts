@@ -19,6 +19,8 @@ export interface MentionContext {
     person(user: string): Person;
     /** Returns the name to display, and requests it if it is unknown. */
     name(user: string): string;
+    /** Returns whether the server has reported that no one has signed in with an ID. */
+    unknown?(user: string): boolean;
 }
 /**
  * Returns the mentions to highlight in a part of a message. A display name counts only for the users whom the message mentioned, because

@@ -10,7 +10,8 @@ export function highlightsOf(text, { mentions = [], everyone, editedText }, cont
     const { me, members, complete } = context;
     const groupOf = (word) => (members.has(word) ? undefined : context.groups?.get(word.toLowerCase()));
     const handles = mentions.flatMap((word) => groupOf(word)?.handle ?? []);
-    const named = mentions.filter((user) => (!complete || members.has(user)) && !groupOf(user));
+    const mayBeMember = (user) => members.has(user) || (!complete && !context.unknown?.(user)); // a deleted user group is unknown
+    const named = mentions.filter((user) => mayBeMember(user) && !groupOf(user));
     for (const user of named)
         context.name(user);
     const anyMember = editedText && members.size * editedText.length < comparisonsMax;

@@ -7,3 +7,8 @@ export interface ConversationItemProps {
 }
 /** One row of the conversation list. */
 export declare function ConversationItem({ row, onSelect }: ConversationItemProps): ReactElement;
+/** The row that leads to the archived conversations, with what is unread in them. */
+export declare function ArchiveItem({ unread, onPress }: {
+    unread: Partial<FeedRow>;
+    onPress(this: void): void;
+}): ReactElement;

@@ -3,7 +3,7 @@ import { useCallback, useEffect, useMemo, useState } from "react";
 import { View } from "react-native";
 import { partnerOf } from "../names.js";
 import { useConversationTitle } from "../react/names.js";
-import { useChat } from "../react/provider.js";
+import { useChat, useSignOut } from "../react/provider.js";
 import { useFeature, useFormat } from "../react/settings.js";
 import { useBlocking } from "../react/use-blocking.js";
 import { useConversationActions } from "../react/use-conversation-actions.js";
@@ -37,6 +37,8 @@ export function ConversationPages({ destination, onBack }) {
     const { setBlocked } = useBlocking(conv);
     const [root, openThread] = useOpenThread(conv);
     const [page, setPage] = useState();
+    if (useSignOut().signedOut && page)
+        setPage(undefined);
     const openRoot = useCallback((seq) => openThread({ root: seq }), [openThread]);
     const close = () => setPage(undefined);
     const go = (to) => {
@@ -64,6 +66,8 @@ function UnreadLinks({ conv, onOpenThread }) {
 export function Header({ conv, onBack, onSearch, onDetails }) {
     const [{ user }, format, { row, info }] = [useChat(), useFormat(), useTimeline(conv)];
     const title = useConversationTitle(conv, row, info);
+    if (useSignOut().signedOut)
+        return _jsx(Bar, { title: format.text("conversations"), onBack: onBack });
     return (_jsxs(Bar, { title: title, onBack: onBack, picture: _jsx(ConfiguredAvatar, { user: partnerOf(conv, user), conv: conv, name: title, avatar: row?.avatar }), children: [onSearch && _jsx(IconButton, { icon: "search", label: format.text("search"), onPress: onSearch }), onDetails && _jsx(IconButton, { icon: "more", label: format.text("conversationMenu"), onPress: onDetails })] }));
 }
 /** A message with its replies, and a composer for more. */

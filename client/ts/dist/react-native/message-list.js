@@ -2,7 +2,7 @@ import { Fragment as _Fragment, jsx as _jsx, jsxs as _jsxs } from "react/jsx-run
 import { memo, useEffect, useRef, useState } from "react";
 import { AccessibilityInfo, StyleSheet, View } from "react-native";
 import { useTypingText } from "../react/names.js";
-import { useConnection } from "../react/provider.js";
+import { useConnection, useSignOut } from "../react/provider.js";
 import { useFeature, useFormat } from "../react/settings.js";
 import { useReading } from "../react/use-reading.js";
 import { useAnnouncement, useRowWindow } from "../react/use-row-window.js";
@@ -18,10 +18,11 @@ import { useColors } from "./theme.js";
 const rowsMax = 70; // that have views
 /** The messages of a conversation or thread. It loads history while the user scrolls, and marks what the user could see as read. */
 export function MessageList({ conv, root = 0, onOpenThread }) {
-    const [format, { error, reload, typing }] = [useFormat(), useThread(conv, root)];
-    const denied = useConnection().phase === "closed" || error?.code === "not_found" || error?.code === "forbidden";
+    const [format, { error: failure, reload, typing }] = [useFormat(), useThread(conv, root)];
+    const { signedOut, error = failure } = useSignOut();
+    const denied = signedOut || error?.code === "not_found" || error?.code === "forbidden";
     const typists = useTypingText(useFeature("typing") && !root && !denied ? typing : []);
-    return (_jsxs(View, { style: layout.fill, children: [!denied && _jsx(Rows, { conv: conv, root: root, onOpenThread: onOpenThread }, `${root} ${conv}`), _jsx(Notice, { error: true, text: error && format.error(denied ? { code: "not_found" } : error) }), error && !denied && _jsx(MenuItem, { color: "accent", label: format.text("retry"), onPress: reload }), _jsx(Label, { size: "small", color: "muted", numberOfLines: 1, style: styles.typing, children: typists })] }));
+    return (_jsxs(View, { style: layout.fill, children: [!denied && _jsx(Rows, { conv: conv, root: root, onOpenThread: onOpenThread }, `${root} ${conv}`), _jsx(Notice, { error: true, text: error && format.error(denied && error.code !== "unauthenticated" ? { code: "not_found" } : error) }), error && !denied && _jsx(MenuItem, { color: "accent", label: format.text("retry"), onPress: reload }), _jsx(Label, { size: "small", color: "muted", numberOfLines: 1, style: styles.typing, children: typists })] }));
 }
 function Rows({ conv, root, onOpenThread }) {
     const [format, visible, { status, info, messages, hasNewer, incomplete }] = [useFormat(), useVisible(), useThread(conv, root)];

@@ -2,7 +2,7 @@
 import { jsx as _jsx, jsxs as _jsxs } from "react/jsx-runtime";
 import { ConfiguredAvatar } from "./configured-avatar.js";
 import { Icon } from "./icon-button.js";
-import { useFeature, useFormat } from "./settings.js";
+import { useFormat } from "./settings.js";
 import { useInboxItem } from "./use-conversations.js";
 /** One row of the conversation list. */
 export function ConversationItem({ row, selected, onSelect }) {
@@ -13,6 +13,6 @@ export function ConversationItem({ row, selected, onSelect }) {
 /** The signs for a mute, and for unread mentions, replies and messages. */
 export function Badges({ row, muted }) {
     const { unread = 0, threads = 0, mentioned, marked_unread } = row;
-    const [format, hasThreads] = [useFormat(), useFeature("threads")];
-    return (_jsxs("span", { className: "chatnode-badges", "data-muted": muted || undefined, children: [muted && _jsx(Icon, { icon: "mute", label: format.text("muted") }), mentioned && unread > 0 && _jsx(Icon, { icon: "at", label: format.text("mentioned") }), hasThreads && threads > 0 && _jsx(Icon, { icon: "thread", label: format.text("newThreadReplies") }), (unread > 0 || marked_unread) && (_jsx("span", { className: "chatnode-badge", role: "img", "aria-label": format.text(unread ? "unread" : "markedUnread", { count: unread }), children: unread > 0 && format.number(unread) }))] }));
+    const format = useFormat();
+    return (_jsxs("span", { className: "chatnode-badges", "data-muted": muted || undefined, children: [muted && _jsx(Icon, { icon: "mute", label: format.text("muted") }), mentioned && unread > 0 && _jsx(Icon, { icon: "at", label: format.text("mentioned") }), threads > 0 && _jsx(Icon, { icon: "thread", label: format.text("newThreadReplies") }), (unread > 0 || marked_unread) && (_jsx("span", { className: "chatnode-badge", role: "img", "aria-label": format.text(unread ? "unread" : "markedUnread", { count: unread }), children: unread > 0 && format.number(unread) }))] }));
 }

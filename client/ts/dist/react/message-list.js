@@ -7,7 +7,7 @@ import { useComponents } from "./config.js";
 import { Icon } from "./icon-button.js";
 import { Message } from "./message.js";
 import { useTypingText } from "./names.js";
-import { useConnection } from "./provider.js";
+import { useConnection, useSignOut } from "./provider.js";
 import { Scroller } from "./scroller.js";
 import { useFeature, useFormat } from "./settings.js";
 import { SystemMessage } from "./system-message.js";
@@ -18,10 +18,9 @@ import { useThread } from "./use-timeline.js";
 export function MessageList({ conv, root = 0, onOpenThread }) {
     const format = useFormat();
     const timeline = useThread(conv, root);
-    const { error, reload } = timeline;
-    const closed = useConnection().phase === "closed";
-    const denied = closed || error?.code === "not_found" || error?.code === "forbidden";
-    return (_jsxs("div", { className: "chatnode chatnode-messages", dir: format.dir, children: [!denied && _jsx(Rows, { conv: conv, root: root, onOpenThread: onOpenThread, timeline: timeline }, `${root} ${conv}`), error && (_jsxs("p", { className: "chatnode-notice", role: "alert", children: [format.error(denied ? { code: "not_found" } : error), " ", !denied && _jsx("button", { type: "button", className: "chatnode-link", onClick: reload, children: format.text("retry") })] })), _jsx(Typing, { users: root || denied ? [] : timeline.typing })] }));
+    const { signedOut, error = timeline.error } = useSignOut();
+    const denied = signedOut || error?.code === "not_found" || error?.code === "forbidden";
+    return (_jsxs("div", { className: "chatnode chatnode-messages", dir: format.dir, children: [!denied && _jsx(Rows, { conv: conv, root: root, onOpenThread: onOpenThread, timeline: timeline }, `${root} ${conv}`), error && (_jsxs("p", { className: "chatnode-notice", role: "alert", children: [format.error(denied && error.code !== "unauthenticated" ? { code: "not_found" } : error), " ", !denied && _jsx("button", { type: "button", className: "chatnode-link", onClick: timeline.reload, children: format.text("retry") })] })), _jsx(Typing, { users: root || denied ? [] : timeline.typing })] }));
 }
 function Rows({ conv, root, onOpenThread, timeline }) {
     const { status, messages, info, hasNewer, incomplete } = timeline;

@@ -73,18 +73,21 @@ function Content({ conv, message }) {
     const marks = useMarks(conv, message);
     const stored = "seq" in message ? message : undefined;
     const entry = stored?.entry;
+    const mentioned = !!entry && mentionsUser(chat, entry); // useMarks renders again when the user groups arrive
     const source = stored?.poll?.question ?? message.text;
     const text = source && _jsx(Text, { text: source, contentType: message.content_type, marks: marks });
-    return (_jsxs(_Fragment, { children: [_jsx(Attachments, { conv: conv, message: message }), stored?.deleted && _jsx("p", { className: "chatnode-deleted", children: format.text("deleted") }), entry?.unreadable && _jsx("p", { className: "chatnode-deleted", children: format.text("encrypted") }), isLong(source) ? _jsx(Collapsible, { initiallyOpen: !!message.more || (!!entry && mentionsUser(chat, entry)), children: text }) : text, stored?.poll && _jsx(Options, { conv: conv, message: stored }), stored?.buttons && _jsx(Buttons, { conv: conv, message: stored })] }));
+    return (_jsxs(_Fragment, { children: [_jsx(Attachments, { conv: conv, message: message }), stored?.deleted && _jsx("p", { className: "chatnode-deleted", children: format.text("deleted") }), entry?.unreadable && _jsx("p", { className: "chatnode-deleted", children: format.text("encrypted") }), isLong(source) ? _jsx(Collapsible, { opens: !!message.more || mentioned, children: text }) : text, stored?.poll && _jsx(Options, { conv: conv, message: stored }), stored?.buttons && _jsx(Buttons, { conv: conv, message: stored })] }));
 }
 /**
- * Limits the height of a long text. A streamed message starts open, so that it does not collapse while it is being read. So does one that
- * mentions the user, which would otherwise become read with the mention hidden.
+ * Limits the height of a long text. A streamed message `opens` by itself, so that it does not collapse while it is being read. So does one
+ * that mentions the user, which would otherwise become read with the mention hidden.
  */
-function Collapsible({ initiallyOpen, children }) {
+function Collapsible({ opens, children }) {
     const format = useFormat();
     const box = useRef(null);
-    const [open, setOpen] = useState(initiallyOpen);
+    const [open, setOpen] = useState();
+    if (opens && open === undefined)
+        setOpen(true);
     const [clipped, setClipped] = useState(true);
     useLayoutEffect(() => {
         const element = box.current;
@@ -96,7 +99,7 @@ function Collapsible({ initiallyOpen, children }) {
         observer.observe(element.firstElementChild ?? element);
         return () => observer.disconnect();
     }, [open, children]);
-    return (_jsxs(_Fragment, { children: [_jsx("div", { ref: box, className: open ? undefined : "chatnode-collapsed", onKeyUp: () => clipped && setOpen(true), children: children }), clipped && (_jsx("button", { type: "button", className: "chatnode-link chatnode-expand", "aria-expanded": open, onClick: () => setOpen(!open), children: format.text(open ? "showLess" : "showAll") }))] }));
+    return (_jsxs(_Fragment, { children: [_jsx("div", { ref: box, className: open ? undefined : "chatnode-collapsed", onKeyUp: () => clipped && setOpen(true), children: children }), clipped && (_jsx("button", { type: "button", className: "chatnode-link chatnode-expand", "aria-expanded": !!open, onClick: () => setOpen(!open), children: format.text(open ? "showLess" : "showAll") }))] }));
 }
 function Details({ message, children }) {
     const [chat, format] = [useChat(), useFormat()];

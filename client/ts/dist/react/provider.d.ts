@@ -1,6 +1,7 @@
 import type { ReactElement, ReactNode } from "react";
 import type { Client } from "../client.js";
 import { type ClientOptions } from "../create.js";
+import { ChatError } from "../errors.js";
 import type { State } from "../link.js";
 import type { Nodes } from "../nodes.js";
 import type { InboxFilter } from "../state/inbox-filter.js";
@@ -48,6 +49,14 @@ export declare function ChatProvider(props: ChatProviderProps): ReactElement;
 export declare function useChat(): Client;
 /** Returns the state of the connection. */
 export declare function useConnection(): State;
+/**
+ * Returns whether the user's data must leave the screen. `error` is set if the application may not know that yet, because the user has
+ * signed out elsewhere, or someone else has signed in.
+ */
+export declare function useSignOut(): {
+    signedOut: boolean;
+    error?: ChatError;
+};
 /** Returns the user's conversations, with their last messages and unread counts. `filter` can be a new object in each render. */
 export declare function useInbox(filter?: InboxFilter): InboxState;
 /** Returns a user's profile. With `presence`, it also watches the presence: as a member of `conv`, or as a partner in a direct conversation. */

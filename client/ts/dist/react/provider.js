@@ -2,11 +2,14 @@
 import { createContext, createElement, useCallback, useContext, useEffect, useMemo, useState, useSyncExternalStore } from "react";
 import { reportIdleness } from "../activity.js";
 import { createClient } from "../create.js";
+import { ChatError } from "../errors.js";
 import { inboxOf } from "../state/inbox.js";
 import { peopleOf } from "../state/people.js";
+import { openTabs } from "../state/tabs.js";
 // Hydration must see the same snapshots as the server did, even if a store has loaded in the meantime.
 const initialInbox = { status: "loading", rows: [], unread: 0 };
 const initialConnection = { phase: "connecting", since: 0 };
+const signInAgain = /* @__PURE__ */ new ChatError("unauthenticated", "the user has signed out");
 const ClientContext = /* @__PURE__ */ createContext(undefined);
 export function ChatProvider({ children, ...props }) {
     const { client: given, url, user, token } = props;
@@ -30,8 +33,15 @@ export function ChatProvider({ children, ...props }) {
             return undefined;
         client.start();
         const stopReporting = reportIdleness(client);
+        const tabs = openTabs(client, ({ signedOut }) => {
+            if (!signedOut || client.state.phase === "closed")
+                return; // the tab that signs out also gets the message
+            client.link.tokens.setDenied(true);
+            client.close();
+        });
         return () => {
             stopReporting();
+            tabs.close();
             if (latest)
                 client.stop();
         };
@@ -65,10 +75,22 @@ export function useConnection() {
     const subscribe = useCallback((listener) => client.on("state", listener), [client]);
     return useSyncExternalStore(subscribe, () => client.state, () => initialConnection);
 }
+/**
+ * Returns whether the user's data must leave the screen. `error` is set if the application may not know that yet, because the user has
+ * signed out elsewhere, or someone else has signed in.
+ */
+export function useSignOut() {
+    const { tokens } = useChat().link;
+    const subscribe = useCallback((listener) => tokens.listen(listener), [tokens]);
+    const elsewhere = useSyncExternalStore(subscribe, () => tokens.signedOut, () => false);
+    return { signedOut: useConnection().phase === "closed" || elsewhere, error: elsewhere ? signInAgain : undefined };
+}
 /** Returns the user's conversations, with their last messages and unread counts. `filter` can be a new object in each render. */
 export function useInbox(filter) {
     const inbox = inboxOf(useChat(), filter);
-    return useSyncExternalStore(inbox.subscribe, inbox.getSnapshot, () => initialInbox);
+    const state = useSyncExternalStore(inbox.subscribe, inbox.getSnapshot, () => initialInbox);
+    const { signedOut, error } = useSignOut();
+    return useMemo(() => (signedOut ? { ...state, rows: [], unread: 0, ...(error && { status: "failed", error }) } : state), [state, signedOut, error]);
 }
 /** Returns a user's profile. With `presence`, it also watches the presence: as a member of `conv`, or as a partner in a direct conversation. */
 export function usePerson(user, { presence = false, conv = "" } = {}) {

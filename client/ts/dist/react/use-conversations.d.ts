@@ -24,6 +24,8 @@ export interface InboxItem {
 }
 /** Like `useInbox`, but separates the conversations that the user has archived. */
 export declare function useConversations(filter?: InboxFilter): Conversations;
+/** Adds up what is unread in some rows. A conversation that is muted at the time `now` does not count. */
+export declare function unreadOf(rows: readonly FeedRow[], now: number): Pick<FeedRow, "unread" | "threads">;
 /** Explains why the list cannot be read. An invalid filter is the developer's mistake, which only the error's own message describes. */
 export declare const listErrorText: (format: Format, error: ChatError) => string;
 /** Returns whether a conversation is muted, and renders again when the mute expires. */

@@ -4,19 +4,23 @@ import { isPrivate } from "../message.js";
 import { plainLine } from "../messages/blocks.js";
 import { partnerOf } from "../names.js";
 import { useAuthor, useConversationTitle } from "./names.js";
-import { useChat, useConnection, useInbox } from "./provider.js";
+import { useChat, useInbox } from "./provider.js";
 import { useFeature, useFormat } from "./settings.js";
 import { useDraftText } from "./use-draft.js";
 /** Like `useInbox`, but separates the conversations that the user has archived. */
 export function useConversations(filter) {
     const inbox = useInbox(filter);
-    const closed = useConnection().phase === "closed";
     const archives = useFeature("archive");
     return useMemo(() => {
-        const rows = closed ? [] : inbox.rows;
+        const { rows } = inbox;
         const active = rows.filter((row) => !archives || !row.archived || (row.mentioned && row.unread > 0));
-        return { ...inbox, rows, active, archived: rows.filter((row) => archives && row.archived) };
-    }, [inbox, closed, archives]);
+        return { ...inbox, active, archived: rows.filter((row) => archives && row.archived) };
+    }, [inbox, archives]);
+}
+/** Adds up what is unread in some rows. A conversation that is muted at the time `now` does not count. */
+export function unreadOf(rows, now) {
+    const sum = (field) => rows.reduce((total, row) => total + ((row.muted_until ?? 0) > now ? 0 : (row[field] ?? 0)), 0);
+    return { unread: sum("unread"), threads: sum("threads") };
 }
 /** Explains why the list cannot be read. An invalid filter is the developer's mistake, which only the error's own message describes. */
 export const listErrorText = (format, error) => (error.code === "invalid" ? error.message : format.error(error));

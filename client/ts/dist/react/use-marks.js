@@ -26,10 +26,17 @@ export function useCustomEmoji(conv, needed = true) {
 /** Loads the names of some users. The result is the same object until one of them changes. */
 function useNames(users) {
     const people = peopleOf(useChat());
-    const json = useNamed((label) => JSON.stringify(users.map((user) => [user, [label(user), people.getSnapshot().get(user)?.name ?? user]])));
+    const json = useNamed((label) => JSON.stringify(users.map((user) => {
+        const { name = user, unknown } = people.getSnapshot().get(user) ?? {};
+        return [user, { label: label(user), name, unknown }];
+    })));
     return useMemo(() => {
         const names = new Map(JSON.parse(json));
-        return { name: (user) => names.get(user)?.[0] ?? user, person: (user) => ({ user, name: names.get(user)?.[1] }) };
+        return {
+            name: (user) => names.get(user)?.label ?? user,
+            person: (user) => ({ user, name: names.get(user)?.name }),
+            unknown: (user) => !!names.get(user)?.unknown,
+        };
     }, [json]);
 }
 function mentionedBy(message) {

@@ -12,5 +12,8 @@ export interface UnreadTargets {
 }
 /** Returns the ways to the unread replies and mentions of a conversation. */
 export declare function useUnreadTargets(conv: string): UnreadTargets;
-/** Holds the open thread of a conversation. A jump to a reply that is only in its thread opens that thread, and any other jump closes it. */
+/**
+ * Holds the open thread of a conversation. A jump to a reply that is only in its thread opens that thread, and any other jump closes it.
+ * It ignores the feature `threads`, because other clients can still write such replies to the user.
+ */
 export declare function useOpenThread(conv: string): [root: number, open: (target?: ThreadTarget) => void];

@@ -5,8 +5,7 @@ import { threadOf } from "../message.js";
 import { isUnseen } from "../notify.js";
 import { threadState } from "../threads.js";
 import { repliesOf } from "../timeline.js";
-import { useChat } from "./provider.js";
-import { useFeature } from "./settings.js";
+import { useChat, useSignOut } from "./provider.js";
 import { useGrants } from "./use-grants.js";
 import { useTimeline } from "./use-timeline.js";
 const mentionsMax = 50;
@@ -14,9 +13,9 @@ const mentionsMax = 50;
 export function useUnreadTargets(conv) {
     const chat = useChat();
     const { row, jumpTo } = useTimeline(conv);
-    const [threads, { search }] = [useFeature("threads"), useGrants()];
+    const [{ search }, { signedOut }] = [useGrants(), useSignOut()];
     const visited = useRef(0);
-    if (!row)
+    if (!row || signedOut)
         return {};
     const findReply = async () => {
         const { thread, unread_from } = await threadState(chat, conv, row.answer);
@@ -28,9 +27,12 @@ export function useUnreadTargets(conv) {
         visited.current = unread.find((seq) => seq > visited.current) ?? unread[0] ?? row.read + 1;
         await jumpTo(visited.current);
     };
-    return { ...(threads && row.threads && row.answer && { findReply }), ...(search && row.mentioned && row.unread && { showMention }) };
+    return { ...(row.threads && row.answer && { findReply }), ...(search && row.mentioned && row.unread && { showMention }) };
 }
-/** Holds the open thread of a conversation. A jump to a reply that is only in its thread opens that thread, and any other jump closes it. */
+/**
+ * Holds the open thread of a conversation. A jump to a reply that is only in its thread opens that thread, and any other jump closes it.
+ * It ignores the feature `threads`, because other clients can still write such replies to the user.
+ */
 export function useOpenThread(conv) {
     const chat = useChat();
     const { focus, messages } = useTimeline(conv);
@@ -48,7 +50,7 @@ export function useOpenThread(conv) {
         if (target?.seq)
             repliesOf(chat, conv, target.root).jumpTo(target.seq).catch(() => { }); // the thread shows its own errors
     }, [chat, conv, target]);
-    return [useFeature("threads") ? (target?.root ?? 0) : 0, setTarget];
+    return [target?.root ?? 0, setTarget];
 }
 async function rootOf(chat, conv, seq) {
     const [entry] = (await chat.history(conv, { before: seq + 1, limit: 1 })).entries;

@@ -65,12 +65,13 @@ export function usePeopleSearch(text, without = []) {
         label: (user) => labels.get(user),
         handle: (user) => labels.handle(user),
         disabled: (user) => !!known.get(user)?.disabled,
-        unknown: () => false,
+        unknown: (user) => !!known.get(user)?.unknown,
     };
     const waiting = !!wanted && answer.text !== wanted;
     const remote = wanted ? answer.found.map(({ user }) => user) : [];
     const groups = useUserGroups(!!wanted);
     const users = candidates(directory, text, waiting ? matchingPeople(directory, remote, wanted) : remote, [chat.user, ...without], groups);
-    const people = users.map((user) => ({ user, name: labels.get(user), handle: labels.handle(user), found: known.has(user) || remote.includes(user) }));
+    const exists = (user) => remote.includes(user) || (known.has(user) && !directory.unknown(user));
+    const people = users.map((user) => ({ user, name: labels.get(user), handle: labels.handle(user), found: exists(user) }));
     return { people: people.filter(({ found }) => found || (!waiting && !grants.guest)), waiting };
 }

@@ -9,6 +9,8 @@ export interface PersonState extends KnownProfile {
     name: string;
     /** The presence. It is `unknown` unless the user is tracked with `presence`. */
     presence: PresenceState;
+    /** @internal No one has signed in with this ID. It may be the handle of a deleted user group. */
+    unknown?: boolean;
 }
 /** Returns the people store of a client. Every call returns the same object. */
 export declare const peopleOf: (client: Client) => People;

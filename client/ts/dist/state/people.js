@@ -58,7 +58,8 @@ export class People {
     }
     #personOf(user, old) {
         const profile = this.client.state.phase === "online" ? this.profiles.need(user) : this.profiles.profile(user);
-        const person = { ...profile, user, name: profile?.name || user, presence: this.client.presenceOf(user) };
+        const unknown = this.profiles.reportedUnknown(user) && { unknown: true };
+        const person = { ...profile, ...unknown, user, name: profile?.name || user, presence: this.client.presenceOf(user) };
         return old && JSON.stringify(old) === JSON.stringify(person) ? old : person;
     }
     #watch(tracked) {

@@ -28,6 +28,8 @@ export declare class Profiles extends Observable {
     profile(user: string): KnownProfile | undefined;
     /** Returns whether no one has signed in with this ID yet. */
     unknown(user: string): boolean;
+    /** Like `unknown`, but requests nothing. */
+    reportedUnknown(user: string): boolean;
     /** Returns all users whose profile is known. */
     known(): string[];
     /** Requests a profile again soon. */

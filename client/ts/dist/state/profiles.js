@@ -50,6 +50,10 @@ export class Profiles extends Observable {
     /** Returns whether no one has signed in with this ID yet. */
     unknown(user) {
         this.need(user);
+        return this.reportedUnknown(user);
+    }
+    /** Like `unknown`, but requests nothing. */
+    reportedUnknown(user) {
         return this.#unknown.has(user);
     }
     /** Returns all users whose profile is known. */

@@ -1,29 +1,14 @@
 import type { Client } from "../client.js";
-import { storageOf } from "../state/device.js";
 import { onConnected, perClient, Store } from "../state/store.js";
+import { openTabs, tellTabs, type TabMessage, type Tabs } from "../state/tabs.js";
 import { draftPrefixes, DraftStorage, placeOf } from "./draft-storage.js";
 import { Draft, type DraftOwner } from "./draft.js";
-
-/** What one tab tells the others: the key of a draft that it has stored, or that the user has signed out. */
-interface TabMessage {
-  user?: string;
-  draft?: string;
-  forgotten?: boolean;
-}
 
 /** Returns the drafts of a client. Every call returns the same object. */
 export const draftsOf: (client: Client) => Drafts = /* @__PURE__ */ perClient((client) => new Drafts(client));
 
 /** Returns the draft of a conversation, or of the thread that starts at `root`. The call has no side effects; see {@link Drafts.subscribe}. */
 export const draftOf = (client: Client, conv: string, root = 0): Draft => draftsOf(client).get(conv, root);
-
-function openChannel(client: Client): BroadcastChannel | undefined {
-  try {
-    return globalThis.document && new BroadcastChannel(storageOf(client)?.channel ?? "chatnode");
-  } catch {
-    return undefined; // Firefox refuses it where the site may store nothing, and then tabs share nothing
-  }
-}
 
 /** All drafts of a client's user. Get it from {@link draftsOf}. */
 export class Drafts {
@@ -40,7 +25,7 @@ export class Drafts {
   readonly #savedHere = new Set<Draft>();
   readonly #owner: DraftOwner;
   #loading: Promise<void> | undefined;
-  #channel: BroadcastChannel | undefined;
+  #tabs: Tabs | undefined;
 
   constructor(private readonly client: Client) {
     this.storage = new DraftStorage(client);
@@ -121,26 +106,23 @@ export class Drafts {
 
   #run(): (() => void)[] {
     const { client } = this;
-    this.#channel = openChannel(client);
-    this.#channel?.addEventListener("message", ({ data }: MessageEvent<TabMessage | null>) => {
-      if (data?.user !== client.user) return;
-      if (data.draft) void this.get(...placeOf(data.draft)).restore();
-      if (data.forgotten) this.#forget().catch(() => {}); // a write from this tab may have come after the other tab's deletion
+    this.#tabs = openTabs(client, ({ draft, forgotten }) => {
+      if (draft) void this.get(...placeOf(draft)).restore();
+      if (forgotten) this.#forget().catch(() => {}); // a write from this tab may have come after the other tab's deletion
     });
     const userKnown = !!client.user;
     // An app that enters the background disconnects, and its timers may never run.
     const saveAll = () => [...this.#unsaved].forEach((draft) => void draft.save());
     const stop = () => {
-      this.#channel?.close();
-      this.#channel = undefined;
+      this.#tabs?.close();
+      this.#tabs = undefined;
     };
     void this.load();
     return [client.on("state", saveAll), onConnected(client, () => void (userKnown || this.load())), stop];
   }
 
   #post(message: TabMessage): void {
-    const channel = this.#channel ?? openChannel(this.client);
-    channel?.postMessage({ user: this.client.user, ...message });
-    if (!this.#channel) channel?.close();
+    if (this.#tabs) this.#tabs.post(message);
+    else tellTabs(this.client, message);
   }
 }

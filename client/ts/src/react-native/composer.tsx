@@ -6,10 +6,11 @@ import { kindOf } from "../media/kinds.js";
 import { plainLine } from "../messages/blocks.js";
 import { editTitle, hintText, limitText, slowModeText } from "../react/composer-labels.js";
 import { useName } from "../react/names.js";
-import { useChat, useConnection } from "../react/provider.js";
+import { useChat, useConnection, useSignOut } from "../react/provider.js";
 import { useFormat } from "../react/settings.js";
 import { useBlocking } from "../react/use-blocking.js";
 import { useComposer, type ComposerView } from "../react/use-composer.js";
+import { useSendingReadsNothing } from "../react/use-reading.js";
 import { useRequest } from "../react/use-request.js";
 import { useThread } from "../react/use-timeline.js";
 import { useTray } from "../react/use-tray.js";
@@ -47,6 +48,8 @@ export function Composer({ conv, root = 0 }: ComposerProps): ReactElement {
     const timer = target && setTimeout(() => field.current?.focus()); // after the menu has closed and returned the focus
     return () => clearTimeout(timer);
   }, [target]);
+  useSendingReadsNothing();
+  if (useSignOut().signedOut) return <></>;
   if (!composer.canPost) return <>{!!timeline.info && !timeline.error && <ReadOnly conv={conv} />}</>;
 
   const label = format.text(root ? "writeReply" : "write");

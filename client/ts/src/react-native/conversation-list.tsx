@@ -1,14 +1,15 @@
 import { memo, useState, type ReactElement, type ReactNode } from "react";
 import { FlatList } from "react-native";
 import type { FeedRow } from "../protocol.js";
+import { useChat, useSignOut } from "../react/provider.js";
 import { useFeature, useFormat } from "../react/settings.js";
-import { listErrorText, useConversations } from "../react/use-conversations.js";
+import { listErrorText, unreadOf, useConversations } from "../react/use-conversations.js";
 import { useGrants } from "../react/use-grants.js";
 import type { InboxFilter } from "../state/inbox-filter.js";
 import { useComponents } from "./config.js";
 import { ConnectionStatus } from "./connection-status.js";
-import { Bar, IconButton, MenuItem, Notice, Page } from "./controls.js";
-import { ConversationItem, type ConversationItemProps } from "./conversation-item.js";
+import { Bar, IconButton, Notice, Page } from "./controls.js";
+import { ArchiveItem, ConversationItem, type ConversationItemProps } from "./conversation-item.js";
 import { NewConversation } from "./new-conversation.js";
 import { ChatScreen, Stack } from "./screen.js";
 import { Search } from "./search.js";
@@ -31,8 +32,11 @@ export function ConversationList(props: ConversationListProps): ReactElement {
 function Inbox({ onSelect, filter, actions }: ConversationListProps): ReactElement {
   const { Search: Finder = Search, NewConversation: Starter = NewConversation } = useComponents();
   const [format, grants, { rows, active, archived, status, error }] = [useFormat(), useGrants(), useConversations(filter)];
-  const [searches, starts] = [useFeature("search") && grants.search, useFeature("newConversation") && (grants.createDirect || grants.createGroup)];
+  const [chat, { signedOut }] = [useChat(), useSignOut()];
+  const searches = useFeature("search") && grants.search && !signedOut;
+  const starts = useFeature("newConversation") && (grants.createDirect || grants.createGroup) && !signedOut;
   const [page, setPage] = useState<"search" | "start" | "archive">();
+  if (signedOut && page) setPage(undefined);
   const close = () => setPage(undefined);
   const started = (conv: string) => {
     close();
@@ -56,7 +60,7 @@ function Inbox({ onSelect, filter, actions }: ConversationListProps): ReactEleme
       </Bar>
       <ConnectionStatus />
       {!active.length && <Notice text={error ? listErrorText(format, error) : format.text(whyEmpty)} />}
-      {listOf(active, archived.length ? <MenuItem color="accent" label={format.text("archived")} onPress={() => setPage("archive")} /> : undefined)}
+      {listOf(active, archived.length ? <ArchiveItem unread={unreadOf(archived, chat.now())} onPress={() => setPage("archive")} /> : undefined)}
     </Stack>
   );
 }

@@ -2,7 +2,7 @@ import { useCallback, useEffect, useMemo, useState, type ReactElement } from "re
 import { View } from "react-native";
 import { partnerOf } from "../names.js";
 import { useConversationTitle } from "../react/names.js";
-import { useChat } from "../react/provider.js";
+import { useChat, useSignOut } from "../react/provider.js";
 import { useFeature, useFormat } from "../react/settings.js";
 import { useBlocking } from "../react/use-blocking.js";
 import { useConversationActions } from "../react/use-conversation-actions.js";
@@ -60,6 +60,7 @@ export function ConversationPages({ destination, onBack }: { destination: Destin
   const { setBlocked } = useBlocking(conv);
   const [root, openThread] = useOpenThread(conv);
   const [page, setPage] = useState<"search" | "details">();
+  if (useSignOut().signedOut && page) setPage(undefined);
   const openRoot = useCallback((seq: number) => openThread({ root: seq }), [openThread]);
   const close = () => setPage(undefined);
   const go = (to: Destination) => {
@@ -102,6 +103,7 @@ function UnreadLinks({ conv, onOpenThread }: { conv: string; onOpenThread(this: 
 export function Header({ conv, onBack, onSearch, onDetails }: HeaderProps): ReactElement {
   const [{ user }, format, { row, info }] = [useChat(), useFormat(), useTimeline(conv)];
   const title = useConversationTitle(conv, row, info);
+  if (useSignOut().signedOut) return <Bar title={format.text("conversations")} onBack={onBack} />;
   return (
     <Bar title={title} onBack={onBack} picture={<ConfiguredAvatar user={partnerOf(conv, user)} conv={conv} name={title} avatar={row?.avatar} />}>
       {onSearch && <IconButton icon="search" label={format.text("search")} onPress={onSearch} />}

@@ -1,7 +1,7 @@
 import { memo, useEffect, useRef, useState, type ReactElement } from "react";
 import { AccessibilityInfo, StyleSheet, View } from "react-native";
 import { useTypingText } from "../react/names.js";
-import { useConnection } from "../react/provider.js";
+import { useConnection, useSignOut } from "../react/provider.js";
 import { useFeature, useFormat } from "../react/settings.js";
 import { useReading, type SkippedMessages } from "../react/use-reading.js";
 import { useAnnouncement, useRowWindow } from "../react/use-row-window.js";
@@ -30,13 +30,14 @@ export interface MessageListProps {
 
 /** The messages of a conversation or thread. It loads history while the user scrolls, and marks what the user could see as read. */
 export function MessageList({ conv, root = 0, onOpenThread }: MessageListProps): ReactElement {
-  const [format, { error, reload, typing }] = [useFormat(), useThread(conv, root)];
-  const denied = useConnection().phase === "closed" || error?.code === "not_found" || error?.code === "forbidden";
+  const [format, { error: failure, reload, typing }] = [useFormat(), useThread(conv, root)];
+  const { signedOut, error = failure } = useSignOut();
+  const denied = signedOut || error?.code === "not_found" || error?.code === "forbidden";
   const typists = useTypingText(useFeature("typing") && !root && !denied ? typing : []);
   return (
     <View style={layout.fill}>
       {!denied && <Rows key={`${root} ${conv}`} conv={conv} root={root} onOpenThread={onOpenThread} />}
-      <Notice error text={error && format.error(denied ? { code: "not_found" } : error)} />
+      <Notice error text={error && format.error(denied && error.code !== "unauthenticated" ? { code: "not_found" } : error)} />
       {error && !denied && <MenuItem color="accent" label={format.text("retry")} onPress={reload} />}
       <Label size="small" color="muted" numberOfLines={1} style={styles.typing}>{typists}</Label>
     </View>

@@ -10,7 +10,7 @@ import { useComponents } from "./config.js";
 import { IconButton } from "./icon-button.js";
 import { NewPoll } from "./lazy-controls.js";
 import { useName } from "./names.js";
-import { useChat, useConnection } from "./provider.js";
+import { useChat, useSignOut } from "./provider.js";
 import { useFormat } from "./settings.js";
 import { Suggestions } from "./suggestions.js";
 import { AttachButton, Tray, VoiceButton } from "./tray.js";
@@ -18,6 +18,7 @@ import { useBlocking } from "./use-blocking.js";
 import { useComposer, type ComposerView } from "./use-composer.js";
 import { isComposing, useEscape } from "./use-escape.js";
 import type { Suggestion } from "./use-mentions.js";
+import { useSendingReadsNothing } from "./use-reading.js";
 import { useRequest } from "./use-request.js";
 import { useThread } from "./use-timeline.js";
 
@@ -38,7 +39,8 @@ export function Composer({ conv, root = 0, autoFocus }: ComposerProps): ReactEle
   const composer = useComposer(conv, root);
   const draft = draftOf(useChat(), conv, root);
   const { error } = useThread(conv, root);
-  if (useConnection().phase === "closed") return null;
+  useSendingReadsNothing();
+  if (useSignOut().signedOut) return null;
   const unavailable = error?.code === "not_found" || error?.code === "forbidden"; // the message list says so
   if (composer.canPost && !unavailable) return <Editor key={draft.key} draft={draft} composer={composer} autoFocus={autoFocus} />;
   return (

@@ -3,7 +3,7 @@ import type { ReactElement } from "react";
 import type { FeedRow } from "../protocol.js";
 import { ConfiguredAvatar } from "./configured-avatar.js";
 import { Icon } from "./icon-button.js";
-import { useFeature, useFormat } from "./settings.js";
+import { useFormat } from "./settings.js";
 import { useInboxItem } from "./use-conversations.js";
 
 /** The props of {@link ConversationItem}. */
@@ -31,12 +31,12 @@ export function ConversationItem({ row, selected, onSelect }: ConversationItemPr
 /** The signs for a mute, and for unread mentions, replies and messages. */
 export function Badges({ row, muted }: { row: Partial<FeedRow>; muted?: boolean }): ReactElement {
   const { unread = 0, threads = 0, mentioned, marked_unread } = row;
-  const [format, hasThreads] = [useFormat(), useFeature("threads")];
+  const format = useFormat();
   return (
     <span className="chatnode-badges" data-muted={muted || undefined}>
       {muted && <Icon icon="mute" label={format.text("muted")} />}
       {mentioned && unread > 0 && <Icon icon="at" label={format.text("mentioned")} />}
-      {hasThreads && threads > 0 && <Icon icon="thread" label={format.text("newThreadReplies")} />}
+      {threads > 0 && <Icon icon="thread" label={format.text("newThreadReplies")} />}
       {(unread > 0 || marked_unread) && (
         <span className="chatnode-badge" role="img" aria-label={format.text(unread ? "unread" : "markedUnread", { count: unread })}>
           {unread > 0 && format.number(unread)}

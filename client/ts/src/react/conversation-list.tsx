@@ -6,9 +6,9 @@ import { useComponents } from "./config.js";
 import { NewConversation, Search } from "./conversation-dialogs.js";
 import { Badges, ConversationItem } from "./conversation-item.js";
 import { Icon, IconButton } from "./icon-button.js";
-import { useChat, useConnection } from "./provider.js";
+import { useChat, useSignOut } from "./provider.js";
 import { useFeature, useFormat } from "./settings.js";
-import { listErrorText, useConversations } from "./use-conversations.js";
+import { listErrorText, unreadOf, useConversations } from "./use-conversations.js";
 import { useGrants } from "./use-grants.js";
 
 const pageRows = 100;
@@ -32,16 +32,16 @@ export function ConversationList({ selected, onSelect, filter }: ConversationLis
   const [inArchive, setInArchive] = useState(false);
   if (inArchive && !archived.length) setInArchive(false);
   const rows = inArchive ? archived : active;
-  const archivedSum = (field: "unread" | "threads") => archived.reduce((sum, row) => sum + ((row.muted_until ?? 0) > chat.now() ? 0 : (row[field] ?? 0)), 0);
   const empty = archived.length ? "allArchived" : status === "live" ? "noConversations" : "loading";
+  // Many sites style every <nav> as their own menu bar.
   return (
-    <nav className="chatnode chatnode-inbox" dir={format.dir} aria-label={format.text("conversations")}>
+    <div role="navigation" className="chatnode chatnode-inbox" dir={format.dir} aria-label={format.text("conversations")}>
       <Tools rows={all} onSelect={onSelect} />
       {archived.length > 0 && (
         <button type="button" className="chatnode-archived" aria-pressed={inArchive} onClick={() => setInArchive(!inArchive)}>
           <Icon icon={inArchive ? "back" : "archive"} />
           {format.text("archived")}
-          {!inArchive && <Badges row={{ unread: archivedSum("unread"), threads: archivedSum("threads") }} />}
+          {!inArchive && <Badges row={unreadOf(archived, chat.now())} />}
         </button>
       )}
       <ul className="chatnode-reset">
@@ -51,17 +51,17 @@ export function ConversationList({ selected, onSelect, filter }: ConversationLis
         <button type="button" className="chatnode-link" onClick={() => setLimit(limit + pageRows)}>{format.text("moreConversations")}</button>
       )}
       {!rows.length && <p className="chatnode-notice">{error ? listErrorText(format, error) : format.text(empty)}</p>}
-    </nav>
+    </div>
   );
 }
 
 function Tools({ rows, onSelect }: { rows: readonly FeedRow[] } & Pick<ConversationListProps, "onSelect">): ReactElement | null {
   const { Search: Finder = Search, NewConversation: Starter = NewConversation } = useComponents();
-  const [format, grants, { phase }] = [useFormat(), useGrants(), useConnection()];
+  const [format, grants, { signedOut }] = [useFormat(), useGrants(), useSignOut()];
   const searches = useFeature("search") && grants.search;
   const starts = useFeature("newConversation") && (grants.createDirect || grants.createGroup);
   const [open, setOpen] = useState<"search" | "new">();
-  if ((!searches && !starts) || phase === "closed") return null;
+  if ((!searches && !starts) || signedOut) return null;
   const dialog = { rows, onSelect, onClose: () => setOpen(undefined) };
   return (
     <div className="chatnode-inbox-tools">

@@ -73,16 +73,18 @@ function UnreadLinks({ conv, onOpenThread }: { conv: string; onOpenThread(this: 
 export function Thread({ conv, root, onClose }: ThreadProps): ReactElement {
   const { MessageList: List = MessageList, Composer: Input = Composer } = useComponents();
   const format = useFormat();
-  const element = useRef<HTMLElement>(null);
+  const element = useRef<HTMLDivElement>(null);
   const onKeyDown = useEscape(element, () => onClose);
+  // Many sites give every <section> their own spacing.
   return (
-    <section ref={element} className="chatnode chatnode-pane chatnode-thread" dir={format.dir} aria-label={format.text("thread")} onKeyDown={onKeyDown}>
+    <div ref={element} role="region" className="chatnode chatnode-pane chatnode-thread" dir={format.dir} aria-label={format.text("thread")}
+      onKeyDown={onKeyDown}>
       <div className="chatnode-header">
         <h2 className="chatnode-reset">{format.text("thread")}</h2>
         <IconButton icon="close" label={format.text("closeThread")} onClick={onClose} />
       </div>
       <List conv={conv} root={root} />
       <Input conv={conv} root={root} autoFocus />
-    </section>
+    </div>
   );
 }

@@ -6,7 +6,7 @@ import { ConfiguredAvatar } from "./configured-avatar.js";
 import { ConversationMenu, Members, Search } from "./conversation-dialogs.js";
 import { Icon, IconButton } from "./icon-button.js";
 import { useConversationTitle } from "./names.js";
-import { useChat, useConnection, usePerson } from "./provider.js";
+import { useChat, usePerson, useSignOut } from "./provider.js";
 import { useFeature, useFormat } from "./settings.js";
 import { useBlocking } from "./use-blocking.js";
 import { useConversationActions } from "./use-conversation-actions.js";
@@ -35,7 +35,9 @@ export function Header({ conv, onBack }: HeaderProps): ReactElement {
   const searches = useFeature("search") && grants.search && !!info && !error;
   const [open, setOpen] = useState<"search" | "members" | Element>();
   const dialog = { conv, onClose: () => setOpen(undefined) };
-  const controls = useConnection().phase !== "closed" && (
+  const back = onBack && <IconButton icon="back" label={format.text("back")} onClick={onBack} />;
+  if (useSignOut().signedOut) return <div className="chatnode chatnode-header" dir={format.dir}>{back}</div>;
+  const controls = (
     <>
       {searches && <IconButton icon="search" label={format.text("searchMessages")} aria-haspopup="dialog" onClick={() => setOpen("search")} />}
       {hasMembers && <IconButton icon="users" label={format.text("members")} aria-haspopup="dialog" onClick={() => setOpen("members")} />}
@@ -49,7 +51,7 @@ export function Header({ conv, onBack }: HeaderProps): ReactElement {
   );
   return (
     <div className="chatnode chatnode-header" dir={format.dir}>
-      {onBack && <IconButton icon="back" label={format.text("back")} onClick={onBack} />}
+      {back}
       {partner ? <ConfiguredAvatar user={partner} /> : <ConfiguredAvatar conv={conv} name={title} avatar={info?.avatar ?? row?.avatar} />}
       <h2 className="chatnode-reset">
         <span dir="auto">{title}</span>

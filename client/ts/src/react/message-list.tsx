@@ -7,7 +7,7 @@ import { useComponents } from "./config.js";
 import { Icon } from "./icon-button.js";
 import { Message, type MessageProps } from "./message.js";
 import { useTypingText } from "./names.js";
-import { useConnection } from "./provider.js";
+import { useConnection, useSignOut } from "./provider.js";
 import { Scroller } from "./scroller.js";
 import { useFeature, useFormat } from "./settings.js";
 import { SystemMessage } from "./system-message.js";
@@ -29,16 +29,15 @@ export interface MessageListProps {
 export function MessageList({ conv, root = 0, onOpenThread }: MessageListProps): ReactElement {
   const format = useFormat();
   const timeline = useThread(conv, root);
-  const { error, reload } = timeline;
-  const closed = useConnection().phase === "closed";
-  const denied = closed || error?.code === "not_found" || error?.code === "forbidden";
+  const { signedOut, error = timeline.error } = useSignOut();
+  const denied = signedOut || error?.code === "not_found" || error?.code === "forbidden";
   return (
     <div className="chatnode chatnode-messages" dir={format.dir}>
       {!denied && <Rows key={`${root} ${conv}`} conv={conv} root={root} onOpenThread={onOpenThread} timeline={timeline} />}
       {error && (
         <p className="chatnode-notice" role="alert">
-          {format.error(denied ? { code: "not_found" } : error)}{" "}
-          {!denied && <button type="button" className="chatnode-link" onClick={reload}>{format.text("retry")}</button>}
+          {format.error(denied && error.code !== "unauthenticated" ? { code: "not_found" } : error)}{" "}
+          {!denied && <button type="button" className="chatnode-link" onClick={timeline.reload}>{format.text("retry")}</button>}
         </p>
       )}
       <Typing users={root || denied ? [] : timeline.typing} />

@@ -127,6 +127,7 @@ function Content({ conv, message }: Pick<MessageProps, "conv" | "message">): Rea
   const marks = useMarks(conv, message);
   const stored = "seq" in message ? message : undefined;
   const entry: Noted | undefined = stored?.entry;
+  const mentioned = !!entry && mentionsUser(chat, entry); // useMarks renders again when the user groups arrive
   const source = stored?.poll?.question ?? message.text;
   const text = source && <Text text={source} contentType={message.content_type} marks={marks} />;
   return (
@@ -134,7 +135,7 @@ function Content({ conv, message }: Pick<MessageProps, "conv" | "message">): Rea
       <Attachments conv={conv} message={message} />
       {stored?.deleted && <p className="chatnode-deleted">{format.text("deleted")}</p>}
       {entry?.unreadable && <p className="chatnode-deleted">{format.text("encrypted")}</p>}
-      {isLong(source) ? <Collapsible initiallyOpen={!!message.more || (!!entry && mentionsUser(chat, entry))}>{text}</Collapsible> : text}
+      {isLong(source) ? <Collapsible opens={!!message.more || mentioned}>{text}</Collapsible> : text}
       {stored?.poll && <Options conv={conv} message={stored} />}
       {stored?.buttons && <Buttons conv={conv} message={stored} />}
     </>
@@ -142,13 +143,14 @@ function Content({ conv, message }: Pick<MessageProps, "conv" | "message">): Rea
 }
 
 /**
- * Limits the height of a long text. A streamed message starts open, so that it does not collapse while it is being read. So does one that
- * mentions the user, which would otherwise become read with the mention hidden.
+ * Limits the height of a long text. A streamed message `opens` by itself, so that it does not collapse while it is being read. So does one
+ * that mentions the user, which would otherwise become read with the mention hidden.
  */
-function Collapsible({ initiallyOpen, children }: { initiallyOpen: boolean; children: ReactNode }): ReactElement {
+function Collapsible({ opens, children }: { opens: boolean; children: ReactNode }): ReactElement {
   const format = useFormat();
   const box = useRef<HTMLDivElement>(null);
-  const [open, setOpen] = useState(initiallyOpen);
+  const [open, setOpen] = useState<boolean>();
+  if (opens && open === undefined) setOpen(true);
   const [clipped, setClipped] = useState(true);
   useLayoutEffect(() => {
     const element = box.current!;
@@ -163,7 +165,7 @@ function Collapsible({ initiallyOpen, children }: { initiallyOpen: boolean; chil
     <>
       <div ref={box} className={open ? undefined : "chatnode-collapsed"} onKeyUp={() => clipped && setOpen(true)}>{children}</div>
       {clipped && (
-        <button type="button" className="chatnode-link chatnode-expand" aria-expanded={open} onClick={() => setOpen(!open)}>
+        <button type="button" className="chatnode-link chatnode-expand" aria-expanded={!!open} onClick={() => setOpen(!open)}>
           {format.text(open ? "showLess" : "showAll")}
         </button>
       )}

@@ -4,11 +4,13 @@ import type { ReactElement, ReactNode } from "react";
 import { reportIdleness } from "../activity.js";
 import type { Client } from "../client.js";
 import { createClient, type ClientOptions } from "../create.js";
+import { ChatError } from "../errors.js";
 import type { State } from "../link.js";
 import type { Nodes } from "../nodes.js";
 import type { InboxFilter } from "../state/inbox-filter.js";
 import { inboxOf, type InboxState } from "../state/inbox.js";
 import { peopleOf, type PersonState } from "../state/people.js";
+import { openTabs } from "../state/tabs.js";
 
 /** The props of a {@link ChatProvider} that creates its own client. It reads the options once, except for `url`, `user` and `token`. */
 export interface ConnectionProps extends ClientOptions {
@@ -25,6 +27,8 @@ export type ChatProviderProps = ({ client: Client } | ConnectionProps) & { child
 // Hydration must see the same snapshots as the server did, even if a store has loaded in the meantime.
 const initialInbox: InboxState = { status: "loading", rows: [], unread: 0 };
 const initialConnection: State = { phase: "connecting", since: 0 };
+
+const signInAgain = /* @__PURE__ */ new ChatError("unauthenticated", "the user has signed out");
 
 const ClientContext = /* @__PURE__ */ createContext<Client | undefined>(undefined);
 
@@ -66,8 +70,14 @@ export function ChatProvider({ children, ...props }: ChatProviderProps | Optiona
     if (!held.identity) return undefined;
     client.start();
     const stopReporting = reportIdleness(client);
+    const tabs = openTabs(client, ({ signedOut }) => {
+      if (!signedOut || client.state.phase === "closed") return; // the tab that signs out also gets the message
+      client.link.tokens.setDenied(true);
+      client.close();
+    });
     return () => {
       stopReporting();
+      tabs.close();
       if (latest) client.stop();
     };
   }, [held]);
@@ -115,10 +125,23 @@ export function useConnection(): State {
   return useSyncExternalStore(subscribe, () => client.state, () => initialConnection);
 }
 
+/**
+ * Returns whether the user's data must leave the screen. `error` is set if the application may not know that yet, because the user has
+ * signed out elsewhere, or someone else has signed in.
+ */
+export function useSignOut(): { signedOut: boolean; error?: ChatError } {
+  const { tokens } = useChat().link;
+  const subscribe = useCallback((listener: () => void) => tokens.listen(listener), [tokens]);
+  const elsewhere = useSyncExternalStore(subscribe, () => tokens.signedOut, () => false);
+  return { signedOut: useConnection().phase === "closed" || elsewhere, error: elsewhere ? signInAgain : undefined };
+}
+
 /** Returns the user's conversations, with their last messages and unread counts. `filter` can be a new object in each render. */
 export function useInbox(filter?: InboxFilter): InboxState {
   const inbox = inboxOf(useChat(), filter);
-  return useSyncExternalStore(inbox.subscribe, inbox.getSnapshot, () => initialInbox);
+  const state = useSyncExternalStore(inbox.subscribe, inbox.getSnapshot, () => initialInbox);
+  const { signedOut, error } = useSignOut();
+  return useMemo(() => (signedOut ? { ...state, rows: [], unread: 0, ...(error && { status: "failed", error }) } : state), [state, signedOut, error]);
 }
 
 /** Returns a user's profile. With `presence`, it also watches the presence: as a member of `conv`, or as a partner in a direct conversation. */

@@ -8,7 +8,7 @@ import type { FeedRow } from "../protocol.js";
 import type { InboxFilter } from "../state/inbox-filter.js";
 import type { InboxState } from "../state/inbox.js";
 import { useAuthor, useConversationTitle } from "./names.js";
-import { useChat, useConnection, useInbox } from "./provider.js";
+import { useChat, useInbox } from "./provider.js";
 import { useFeature, useFormat } from "./settings.js";
 import type { Format } from "./texts.js";
 import { useDraftText } from "./use-draft.js";
@@ -37,13 +37,18 @@ export interface InboxItem {
 /** Like `useInbox`, but separates the conversations that the user has archived. */
 export function useConversations(filter?: InboxFilter): Conversations {
   const inbox = useInbox(filter);
-  const closed = useConnection().phase === "closed";
   const archives = useFeature("archive");
   return useMemo(() => {
-    const rows = closed ? [] : inbox.rows;
+    const { rows } = inbox;
     const active = rows.filter((row) => !archives || !row.archived || (row.mentioned && row.unread > 0));
-    return { ...inbox, rows, active, archived: rows.filter((row) => archives && row.archived) };
-  }, [inbox, closed, archives]);
+    return { ...inbox, active, archived: rows.filter((row) => archives && row.archived) };
+  }, [inbox, archives]);
+}
+
+/** Adds up what is unread in some rows. A conversation that is muted at the time `now` does not count. */
+export function unreadOf(rows: readonly FeedRow[], now: number): Pick<FeedRow, "unread" | "threads"> {
+  const sum = (field: "unread" | "threads") => rows.reduce((total, row) => total + ((row.muted_until ?? 0) > now ? 0 : (row[field] ?? 0)), 0);
+  return { unread: sum("unread"), threads: sum("threads") };
 }
 
 /** Explains why the list cannot be read. An invalid filter is the developer's mistake, which only the error's own message describes. */

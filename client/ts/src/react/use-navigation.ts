@@ -6,8 +6,7 @@ import { threadOf } from "../message.js";
 import { isUnseen } from "../notify.js";
 import { threadState } from "../threads.js";
 import { repliesOf } from "../timeline.js";
-import { useChat } from "./provider.js";
-import { useFeature } from "./settings.js";
+import { useChat, useSignOut } from "./provider.js";
 import { useGrants } from "./use-grants.js";
 import { useTimeline } from "./use-timeline.js";
 
@@ -31,9 +30,9 @@ export interface UnreadTargets {
 export function useUnreadTargets(conv: string): UnreadTargets {
   const chat = useChat();
   const { row, jumpTo } = useTimeline(conv);
-  const [threads, { search }] = [useFeature("threads"), useGrants()];
+  const [{ search }, { signedOut }] = [useGrants(), useSignOut()];
   const visited = useRef(0);
-  if (!row) return {};
+  if (!row || signedOut) return {};
   const findReply = async () => {
     const { thread, unread_from } = await threadState(chat, conv, row.answer!);
     return { root: thread, seq: unread_from ?? row.answer };
@@ -44,10 +43,13 @@ export function useUnreadTargets(conv: string): UnreadTargets {
     visited.current = unread.find((seq) => seq > visited.current) ?? unread[0] ?? row.read + 1;
     await jumpTo(visited.current);
   };
-  return { ...(threads && row.threads && row.answer && { findReply }), ...(search && row.mentioned && row.unread && { showMention }) };
+  return { ...(row.threads && row.answer && { findReply }), ...(search && row.mentioned && row.unread && { showMention }) };
 }
 
-/** Holds the open thread of a conversation. A jump to a reply that is only in its thread opens that thread, and any other jump closes it. */
+/**
+ * Holds the open thread of a conversation. A jump to a reply that is only in its thread opens that thread, and any other jump closes it.
+ * It ignores the feature `threads`, because other clients can still write such replies to the user.
+ */
 export function useOpenThread(conv: string): [root: number, open: (target?: ThreadTarget) => void] {
   const chat = useChat();
   const { focus, messages } = useTimeline(conv);
@@ -62,7 +64,7 @@ export function useOpenThread(conv: string): [root: number, open: (target?: Thre
   useEffect(() => {
     if (target?.seq) repliesOf(chat, conv, target.root).jumpTo(target.seq).catch(() => {}); // the thread shows its own errors
   }, [chat, conv, target]);
-  return [useFeature("threads") ? (target?.root ?? 0) : 0, setTarget];
+  return [target?.root ?? 0, setTarget];
 }
 
 async function rootOf(chat: Client, conv: string, seq: number): Promise<number> {

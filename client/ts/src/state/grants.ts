@@ -50,7 +50,7 @@ export class GrantsStore {
     };
     this.#started = true;
     onConnected(client, changed);
-    client.link.tokens.changed = changed;
+    client.link.tokens.listen(changed);
     void cache?.get(key).then((can) => {
       this.#cached = can;
       changed();

@@ -7,7 +7,8 @@ import App from "./App.jsx";
 
 const root = createRoot(document.getElementById("root"));
 const render = (app) => root.render(<StrictMode><main style={{ position: "fixed", inset: 0, display: "flex" }}>{app}</main></StrictMode>);
-const components = { Header: ({ conv }) => <Text>Own header of {conv}</Text> };
+const ownHeader = { Header: ({ conv }) => <Text>Own header of {conv}</Text> };
+const noList = { MessageList: () => null };
 render(<App />);
 
 const plain = (text) => text.replace(/[\u2066-\u2069]/g, "");
@@ -22,8 +23,8 @@ function onScreen(text) {
 }
 
 Object.assign(reactPage, {
-  async configure({ replaced, ...config }) {
-    render(<ChatConfig {...config} components={replaced && components}><ChatScreen><App /></ChatScreen></ChatConfig>);
+  async configure({ replaced, withoutList, ...config }) {
+    render(<ChatConfig {...config} components={replaced ? ownHeader : withoutList && noList}><ChatScreen><App /></ChatScreen></ChatConfig>);
     return reactPage.settled();
   },
   async tap(...labels) {
