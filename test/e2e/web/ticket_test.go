@@ -27,12 +27,12 @@ type ticketSite struct {
 
 	url     string
 	dan     *client.Client
-	refusal atomic.Int64 // the status of the session route, if it fails
+	refusal atomic.Int64 // the status of the session route, if it fails; 302 leads to another origin, and 307 to a page of the site
 	refused atomic.Int64 // how often it has failed
 }
 
 const ticketPage = `<!doctype html><html lang="en"><title>Shop</title><meta name="viewport" content="width=device-width"><link rel="icon" href="data:,">
-<style>:not(:defined), chatnode-chat:empty { display: none } :root { --chatnode-offset-y: 100px }</style>
+<style>:not(:defined), chatnode-chat:empty { display: none } :root { --chatnode-offset-y: 100px; display: grid; height: 100%% }</style>
 <main><button id="help" onclick="chatnode.toggle()">Help</button><div id="inline" style="height: 300px"></div></main>
 <script>
   const events = [];
@@ -65,6 +65,7 @@ func startTicketSite(t *testing.T, ttl time.Duration, smtp *mailpit.Server) *tic
 	mux.HandleFunc("POST /session", func(w http.ResponseWriter, _ *http.Request) {
 		if status := s.refusal.Load(); status != 0 {
 			s.refused.Add(1)
+			w.Header().Set("Location", map[int64]string{http.StatusFound: server.URL + "/", http.StatusTemporaryRedirect: "/"}[status])
 			w.WriteHeader(int(status))
 			return
 		}
@@ -145,6 +146,7 @@ func TestSiteControlsTheChat(t *testing.T) {
 	browser, s := fullChromium(t), startTicketSite(t, time.Hour, nil)
 	page := open(browser, t, s.url+"/", laptop())
 	page.waitsFor(`(({ left, bottom }) => left === 20 && bottom === innerHeight - 100)(` + inWidget + `("button").getBoundingClientRect())`)
+	page.waitsFor(`document.body.offsetHeight > innerHeight - 20`) // the launcher takes no row of the site's grid
 
 	page.visit(s.url + "/own")
 	call[bool](page, "key", "#help", "Enter")
@@ -202,6 +204,43 @@ func TestScriptTagOutlastsOutagesButNotASignOut(t *testing.T) {
 	s.refusal.Store(http.StatusUnauthorized)
 	page.waitsFor(`events.includes("reloading")`)
 	call[string](page.chatFrame(), "says", "[role=alert]", "not available")
+}
+
+// TestRedirectOfTheSessionRouteIsASignOut covers the redirects whose page the script cannot read.
+func TestRedirectOfTheSessionRouteIsASignOut(t *testing.T) {
+	t.Parallel()
+	browser, s := fullChromium(t), startTicketSite(t, 6*time.Second, nil)
+	sendAs(t, s.dan, client.Message{Conv: "ticket", Text: "Your card ends in 4242"})
+	for _, status := range []int64{http.StatusFound, http.StatusTemporaryRedirect} {
+		s.refusal.Store(0)
+		page := open(browser, t, s.url+"/", laptop())
+		call[string](page.openChat(), "says", ".msg", "4242")
+		run[any](page, `addEventListener("message", ({ data }) => events.push(data.type))`)
+		s.refusal.Store(status)
+		page.waitsFor(`events.includes("reloading")`)
+		call[string](page.chatFrame(), "says", "[role=alert]", "not available")
+		page.close()
+	}
+}
+
+// TestCopyOfTheScript runs the script from the site's own origin, first with a node that is not a URL.
+func TestCopyOfTheScript(t *testing.T) {
+	t.Parallel()
+	browser, s := fullChromium(t), startTicketSite(t, time.Hour, nil)
+	sendAs(t, s.dan, client.Message{Conv: "ticket", Text: "Hello"})
+	page := open(browser, t, s.url+"/", laptop())
+	run[any](page, `console.error = (...parts) => events.push(parts.join(" "));
+		document.querySelector("chatnode-chat").remove();
+		globalThis.addCopy = async (node) => {
+			const copy = Object.assign(document.createElement("script"), { src: URL.createObjectURL(await (await fetch(tag.src)).blob()) });
+			Object.assign(copy.dataset, { session: "/session", node });
+			document.body.append(copy);
+		};
+		addCopy("localhost:7400")`)
+	page.waitsFor(`events.some((event) => event.includes("must be a URL"))`)
+	run[any](page, fmt.Sprintf("addCopy(%q)", s.Nodes[0].URL()))
+	page.waitsFor(`document.querySelector("chatnode-chat")`)
+	call[string](page.openChat(), "says", ".msg", "Hello")
 }
 
 // TestVisitorConfirmsInTheLanguageOfTheChat mistypes the address in a German chat, and opens the link twice in an English browser, with

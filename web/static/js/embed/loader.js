@@ -3,10 +3,14 @@
 // It creates a launcher and a frame, and passes the site's token to that frame. host.js describes their messages. It is a classic script on
 // somebody else's page, so it imports nothing, and defines only window.chatnode and the element chatnode-chat.
 (() => {
-  const script = /** @type {HTMLScriptElement} */ (document.currentScript);
+  const report = (/** @type {unknown} */ problem) => console.error("chatnode:", problem);
+  const script = /** @type {HTMLScriptElement | null} */ (document.currentScript);
+  if (!script) return report('embed.js needs a script tag of its own, without type="module"');
   const page = /** @type {Window & {chatnode?: object, chatnodeSession?: () => Promise<object>}} */ (window);
   const options = script.dataset;
-  const node = new URL(options.node ?? script.src).origin;
+  const source = options.node || script.src;
+  if (!/^https?:\/\//i.test(source)) return report(`data-node is "${source}", but must be a URL such as https://chat.example.org`);
+  const node = new URL(source).origin;
   const inline = !!options.target;
   const rememberFor = 30 * 86_400_000; // ms after the visitor has last opened the chat
   const noticeAfter = 4000; // ms from the frame's load event, which an error page fires too, until the visitor is told
@@ -15,7 +19,9 @@
   const labels = allLanguages("embed.open");
   const unavailable = allLanguages("embed.unavailable");
   const side = { left: "left", right: "right" }[options.launcher] ?? "inset-inline-end";
-  const css = `:host { all: initial; --x: var(--chatnode-offset-x, 20px); --y: var(--chatnode-offset-y, 20px); --z: var(--chatnode-z-index, 2147483000) }
+  // The launcher's host has no box, so it takes no place in the site's grid, and the site's rules for all elements cannot move it.
+  const css = `:host { all: initial; display: contents;
+      --x: var(--chatnode-offset-x, 20px); --y: var(--chatnode-offset-y, 20px); --z: var(--chatnode-z-index, 2147483000) }
     [hidden] { display: none !important }
     iframe { display: block; width: 100%; height: 100%; border: 0; color-scheme: normal }
     button, .floating { position: fixed; ${side}: var(--x); z-index: var(--z); box-shadow: 0 2px 16px #0005 }
@@ -34,8 +40,6 @@
     }
     @media print { :host { display: none } }`;
   const icons = { closed: "M3 4h14v10H9l-4 3.5V14H3z", open: "M5 8l5 5 5-5" };
-
-  const report = (/** @type {unknown} */ problem) => console.error("chatnode:", problem);
 
   const emit = (/** @type {string} */ name, /** @type {object} */ detail = {}) => dispatchEvent(new CustomEvent(`chatnode:${name}`, { detail }));
 
@@ -78,11 +82,17 @@
   async function fetchSession() {
     if (page.chatnodeSession) return page.chatnodeSession();
     if (!options.session) throw new Error("the script tag needs data-session, the route of your server that returns a token");
-    const response = await fetch(options.session, { method: "POST" });
+    const request = (/** @type {RequestRedirect} */ redirect) => fetch(options.session, { method: "POST", redirect });
     const failure = (/** @type {string} */ problem, /** @type {number} */ status) => Object.assign(new Error(`POST ${options.session} ${problem}`), { status });
-    if (!response.ok) throw failure(`returned the status ${response.status}`, response.status);
     // Many frameworks redirect to their sign-in page instead of returning 401.
-    return response.json().catch((error) => Promise.reject(response.redirected ? failure("redirects to a page", 401) : error));
+    const signedOut = failure("redirects to a page", 401);
+    const response = await request("follow").catch(async (error) => {
+      // A redirect to another origin, such as an identity provider's, fails like an outage.
+      throw (await request("manual")).type === "opaqueredirect" ? signedOut : error;
+    });
+    if (response.redirected && response.status === 405) throw signedOut; // the status 307 repeats the POST at the page
+    if (!response.ok) throw failure(`returned the status ${response.status}`, response.status);
+    return response.json().catch((error) => Promise.reject(response.redirected ? signedOut : error));
   }
 
   /** @param {Element} parent */
@@ -140,6 +150,7 @@
       if (status.unread !== before) emit("unread", { count: status.unread });
     };
     const fail = () => {
+      report(`${node}/embed did not load; check that the node is up, that frame-src allows it, and that a copy of the script has data-node`);
       setPhase("failed");
       timer = setTimeout(() => host.isConnected && load(), retryAfter);
     };
