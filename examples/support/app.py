@@ -62,7 +62,8 @@ def assist(message: dict[str, Any]) -> None:
         stream(ticket, message["text"], key)
     elif status == "closed":
         later = call("shop", "GET", f"{ticket}/entries?after={message['seq']}")["entries"]
-        if not any(entry.get("target") == 1 for entry in later):  # closing edits entry 1, so the message is newer than that
+        closed_since = any(entry.get("target") == 1 and '"status":"closed"' in entry.get("text", "") for entry in later)  # settings edit entry 1
+        if not closed_since:
             call("shop", "PATCH", ticket, {"data": {"status": "open"}}, key + "/open")
 
 def follow(saved: pathlib.Path) -> None:
@@ -70,7 +71,7 @@ def follow(saved: pathlib.Path) -> None:
         page = call("shop", "POST", "/changes", {"cursor": saved.read_text(), "types": ["message"], "current": True, "wait": "30s"})
         for message in page["messages"]:
             try:
-                if message["sender"] == message["conv"] and message["conv"].startswith("visitor-"):
+                if message["sender"] == message["conv"] and message["conv"].startswith("visitor-") and not message.get("deleted"):
                     assist(message)
             except urllib.error.HTTPError as error:  # one ticket must not stop the others
                 print(message["conv"], error.read().decode())
@@ -79,7 +80,8 @@ def follow(saved: pathlib.Path) -> None:
 
 def visit(secret: str, name: str) -> dict[str, str]:
     user = "visitor-" + hashlib.sha256(secret.encode()).hexdigest()[:32]
-    call(user, "PUT", "/profile", {"name": name[:60].strip() or f"Visitor {user[-4:].upper()}"})
+    name = name[:60] if any(map(str.isalnum, name[:60])) else f"Visitor {user[-4:].upper()}"  # the server rejects an invisible name
+    call(user, "PUT", "/profile", {"name": name})
     if not call(user, "GET", f"/feed?convs={user}")["rows"]:
         members = [{"user": member, "role": "writer"} for member in (user, "assistant")]
         call("shop", "POST", "/conversations", {"conv": user, "kind": "group", "policy": "all", "members": members, "data": {"status": "assistant"}})

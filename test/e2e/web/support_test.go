@@ -18,6 +18,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
@@ -100,7 +102,10 @@ func TestSupportExample(t *testing.T) {
 	leader.Kill(t)
 	killShop()
 	call[bool](ann, "write", "/hours")
-	startShop(t, filepath.Join(dir, "examples/support"), "python3 app.py", append(env, "CHATNODE_AUTH_SECRET="+clustertest.Secret))
+	restartShop := func() (kill func()) {
+		return startShop(t, filepath.Join(dir, "examples/support"), "python3 app.py", append(env, "CHATNODE_AUTH_SECRET="+clustertest.Secret))
+	}
+	killShop = restartShop()
 	call[string](ann, "says", ".msg:has(.choices)", "tracking link by email.")
 	call[string](ann, "says", ".msg:has(.choices)", "on weekdays.")
 	leader.Start(t)
@@ -136,10 +141,17 @@ func TestSupportExample(t *testing.T) {
 	page.launcherSays("Open chat, 2 unread")
 	ann = page.openChat()
 	call[string](ann, "says", ".msg", "It arrives tomorrow.")
+	conv := run[string](page, `fetch("/visit", { method: "POST" }).then((response) => response.json()).then(({ conv }) => conv)`)
+	killShop() // so that a change of the topic comes between the message and its handling
 	call[bool](ann, "write", "One more question")
+	call[string](ann, "says", ".mine[data-seq]", "One more question")
+	kim := program(t, c, "kim")
+	defer func() { _ = kim.Close() }()
+	_, err := kim.Alter(t.Context(), chat.ConvID(conv), client.Changes{Topic: new("A late parcel")})
+	noError(t, err)
+	restartShop()
 	call[string](open(browser, t, site+"/agent?user=kim", laptop()), "says", ".chatnode-item:has(.chatnode-badge)", "One more question") // the ticket has reopened
 
-	conv := run[string](page, `fetch("/visit", { method: "POST" }).then((response) => response.json()).then(({ conv }) => conv)`)
 	want := []string{
 		"Where is my parcel?", "@assistant /hours", "Parcels leave us within two working days. You get a tracking link by email.",
 		"We answer from 9:00 to 17:00 on weekdays.", "Talk to a person", "A colleague will answer here.", "Hello Ann, Kim will look for it.",

@@ -6,7 +6,8 @@ import { connect } from "@chatnode/client";
 
 /** Tests the support desk's recipe for anonymous visitors. */
 export async function checkVisitors({ visit, openTickets, cleanUp }, backend) {
-  const server = createServer(visit).listen(0, "127.0.0.1");
+  const cy = { name: "Cy", saveTicket: (ticket) => Object.assign(cy, { ticket }) };
+  const server = createServer((request, response) => visit(Object.assign(request, { customer: request.headers["signed-in"] && cy }), response)).listen(0, "127.0.0.1");
   await once(server, "listening");
   const arrive = async (headers) => {
     const response = await fetch(`http://127.0.0.1:${server.address().port}/chat/visit`, { method: "POST", headers });
@@ -53,8 +54,16 @@ export async function checkVisitors({ visit, openTickets, cleanUp }, backend) {
   const anew = await arrive({ cookie: amy.cookie });
   assert.equal((await get(anew, `conversations/${anew.conv}`)).status, 200);
 
+  // A visitor signs in, opens the chat on another device, and signs out of the first.
+  const anonymous = await arrive();
+  for (const device of [{ cookie: anonymous.cookie }, {}]) assert.equal((await arrive({ ...device, "signed-in": "yes" })).conv, anonymous.conv);
+  assert.equal((await backend.users.profile(anonymous.conv)).name, "Cy");
+  assert.notEqual((await arrive({ cookie: anonymous.cookie })).conv, anonymous.conv);
+
   const flood = await Promise.all(Array.from({ length: 12 }, () => arrive()));
-  assert.equal(flood.filter(({ status }) => status === 200).length, 6); // four came before
+  assert.equal(flood.filter(({ status }) => status === 200).length, 4); // six came before
   assert.equal((await arrive({ cookie: anew.cookie })).conv, anew.conv);
+  await cleanUp(Infinity);
+  assert.equal((await get(await arrive({ "signed-in": "yes" }), `conversations/${anonymous.conv}`)).status, 200);
   server.close();
 }
