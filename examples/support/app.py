@@ -49,13 +49,22 @@ def stream(ticket: str, question: str, key: str) -> None:
         call("assistant", "PATCH", f"{ticket}/messages/{seq}", {"text": " ".join(words[:count]), "more": True})
     call("assistant", "PATCH", f"{ticket}/messages/{seq}", {"text": " ".join(words), "buttons": OFFER})
 
+def add_agent(ticket: str, key: str) -> None:
+    body = {"changes": [{"user": "sam", "role": "owner"}]}
+    try:
+        call("shop", "POST", f"{ticket}/members", {**body, "unread": True}, key)
+    except urllib.error.HTTPError as error:
+        if error.code != 400:  # the status of `unread` below feature level 9
+            raise
+        call("shop", "POST", f"{ticket}/members", body, key)
+
 def assist(message: dict[str, Any]) -> None:
     """Handles a visitor's message. Its requests have keys, so handling it again after a crash repeats nothing."""
     ticket, key = f"/conversations/{message['conv']}", f"{message['conv']}/{message['seq']}/{message['time']}"
     status = call("shop", "GET", ticket).get("data", {}).get("status")
     if status == "assistant" and message.get("click") == "person":
-        call("assistant", "POST", f"{ticket}/messages", {"text": "A colleague will answer here."}, key)
-        call("shop", "POST", f"{ticket}/members", {"changes": [{"user": "sam", "role": "owner"}], "unread": True}, key + "/add")
+        add_agent(ticket, key + "/add")
+        call("assistant", "POST", f"{ticket}/messages", {"text": "A colleague will answer here."}, key)  # unread for the agent at any feature level
         call("shop", "POST", f"{ticket}/members", {"changes": [{"user": "assistant", "role": "none"}]}, key + "/leave")
         call("shop", "PATCH", ticket, {"data": {"status": "open"}}, key + "/open")
     elif status == "assistant" and not message.get("click"):

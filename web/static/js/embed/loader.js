@@ -81,9 +81,10 @@
   /** Rejects with an error that has the route's `status`, if there is one. */
   async function fetchSession() {
     if (page.chatnodeSession) return page.chatnodeSession();
-    if (!options.session) throw new Error("the script tag needs data-session, the route of your server that returns a token");
-    const request = (/** @type {RequestRedirect} */ redirect) => fetch(options.session, { method: "POST", redirect });
-    const failure = (/** @type {string} */ problem, /** @type {number} */ status) => Object.assign(new Error(`POST ${options.session} ${problem}`), { status });
+    const route = options.session;
+    if (!route) throw new Error("the script tag needs data-session, the route of your server that returns a token");
+    const request = (/** @type {RequestRedirect} */ redirect) => fetch(route, { method: "POST", redirect });
+    const failure = (/** @type {string} */ problem, /** @type {number} */ status) => Object.assign(new Error(`POST ${route} ${problem}`), { status });
     // Many frameworks redirect to their sign-in page instead of returning 401.
     const signedOut = failure("redirects to a page", 401);
     const response = await request("follow").catch(async (error) => {

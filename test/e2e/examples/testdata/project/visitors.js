@@ -5,9 +5,10 @@ import { createServer } from "node:http";
 import { connect } from "@chatnode/client";
 
 /** Tests the support desk's recipe for anonymous visitors. */
-export async function checkVisitors({ visit, openTickets, cleanUp }, backend) {
+export async function checkVisitors({ visit, addAgent, openTickets, cleanUp }, backend) {
   const cy = { name: "Cy", saveTicket: (ticket) => Object.assign(cy, { ticket }) };
-  const server = createServer((request, response) => visit(Object.assign(request, { customer: request.headers["signed-in"] && cy }), response)).listen(0, "127.0.0.1");
+  const withCustomer = (request) => Object.assign(request, { customer: request.headers["signed-in"] && cy });
+  const server = createServer((request, response) => visit(withCustomer(request), response)).listen(0, "127.0.0.1");
   await once(server, "listening");
   const arrive = async (headers) => {
     const response = await fetch(`http://127.0.0.1:${server.address().port}/chat/visit`, { method: "POST", headers });
@@ -36,6 +37,12 @@ export async function checkVisitors({ visit, openTickets, cleanUp }, backend) {
   for (const reader of [returned, { token: await backend.token("sam") }]) {
     assert.match(await (await get(reader, `conversations/${amy.conv}/messages`)).text(), /Where is my parcel/);
   }
+
+  await addAgent(amy.conv, "kim");
+  const sam = connect(process.env.NODE, { token: await backend.token("sam") });
+  await sam.members(amy.conv, [{ user: "sam", role: "none" }]);
+  sam.close();
+  assert.deepEqual((await backend.users.conversations("kim", { filter: isOpen })).rows.map(({ role, unread }) => [role, unread]), [["admin", 1]]);
 
   await backend.conversations.create({ conv: "staff", kind: "channel", listed: true, members: [{ user: "sam", role: "owner" }] });
   for (const conv of ["staff", amy.conv]) assert.equal((await get(ben, `conversations/${conv}/messages`)).status, 404);
