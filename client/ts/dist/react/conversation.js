@@ -47,6 +47,5 @@ export function Thread({ conv, root, onClose }) {
     const format = useFormat();
     const element = useRef(null);
     const onKeyDown = useEscape(element, () => onClose);
-    // Many sites give every <section> their own spacing.
-    return (_jsxs("div", { ref: element, role: "region", className: "chatnode chatnode-pane chatnode-thread", dir: format.dir, "aria-label": format.text("thread"), onKeyDown: onKeyDown, children: [_jsxs("div", { className: "chatnode-header", children: [_jsx("h2", { className: "chatnode-reset", children: format.text("thread") }), _jsx(IconButton, { icon: "close", label: format.text("closeThread"), onClick: onClose })] }), _jsx(List, { conv: conv, root: root }), _jsx(Input, { conv: conv, root: root, autoFocus: true })] }));
+    return (_jsxs("section", { ref: element, className: "chatnode chatnode-pane chatnode-thread", dir: format.dir, "aria-label": format.text("thread"), onKeyDown: onKeyDown, children: [_jsxs("div", { className: "chatnode-header", children: [_jsx("h2", { className: "chatnode-reset", children: format.text("thread") }), _jsx(IconButton, { icon: "close", label: format.text("closeThread"), onClick: onClose })] }), _jsx(List, { conv: conv, root: root }), _jsx(Input, { conv: conv, root: root, autoFocus: true })] }));
 }

@@ -33,9 +33,8 @@ export function ConversationList({ selected, onSelect, filter }: ConversationLis
   if (inArchive && !archived.length) setInArchive(false);
   const rows = inArchive ? archived : active;
   const empty = archived.length ? "allArchived" : status === "live" ? "noConversations" : "loading";
-  // Many sites style every <nav> as their own menu bar.
   return (
-    <div role="navigation" className="chatnode chatnode-inbox" dir={format.dir} aria-label={format.text("conversations")}>
+    <nav className="chatnode chatnode-inbox" dir={format.dir} aria-label={format.text("conversations")}>
       <Tools rows={all} onSelect={onSelect} />
       {archived.length > 0 && (
         <button type="button" className="chatnode-archived" aria-pressed={inArchive} onClick={() => setInArchive(!inArchive)}>
@@ -51,7 +50,7 @@ export function ConversationList({ selected, onSelect, filter }: ConversationLis
         <button type="button" className="chatnode-link" onClick={() => setLimit(limit + pageRows)}>{format.text("moreConversations")}</button>
       )}
       {!rows.length && <p className="chatnode-notice">{error ? listErrorText(format, error) : format.text(empty)}</p>}
-    </div>
+    </nav>
   );
 }
 

@@ -73,18 +73,16 @@ function UnreadLinks({ conv, onOpenThread }: { conv: string; onOpenThread(this: 
 export function Thread({ conv, root, onClose }: ThreadProps): ReactElement {
   const { MessageList: List = MessageList, Composer: Input = Composer } = useComponents();
   const format = useFormat();
-  const element = useRef<HTMLDivElement>(null);
+  const element = useRef<HTMLElement>(null);
   const onKeyDown = useEscape(element, () => onClose);
-  // Many sites give every <section> their own spacing.
   return (
-    <div ref={element} role="region" className="chatnode chatnode-pane chatnode-thread" dir={format.dir} aria-label={format.text("thread")}
-      onKeyDown={onKeyDown}>
+    <section ref={element} className="chatnode chatnode-pane chatnode-thread" dir={format.dir} aria-label={format.text("thread")} onKeyDown={onKeyDown}>
       <div className="chatnode-header">
         <h2 className="chatnode-reset">{format.text("thread")}</h2>
         <IconButton icon="close" label={format.text("closeThread")} onClick={onClose} />
       </div>
       <List conv={conv} root={root} />
       <Input conv={conv} root={root} autoFocus />
-    </div>
+    </section>
   );
 }

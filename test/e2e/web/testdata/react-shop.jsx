@@ -6,7 +6,7 @@ import { Chat, ChatConfig, ChatProvider, Composer, useInbox } from "@chatnode/cl
 import "@chatnode/client/react/style.css";
 
 // The shop styles elements by their names, as many sites do.
-const css = `nav { display: flex; height: 60px } section { padding: 60px 0 } li { margin: 1em } p { color: silver } span:empty { display: none }
+const css = `nav, nav ul { display: flex; height: 60px } section { padding: 60px 0 } li { margin: 1em } p { color: silver } span:empty { display: none }
   button, textarea { width: 100%; min-height: 120px; margin: 1em }`;
 const features = { threads: false };
 
