@@ -16,7 +16,7 @@ type VisitorAddress struct {
 	Conv     chat.ConvID // the conversation in which the visitor gave it
 	Page     string      // the URL of the site's page with the chat, to which notices link
 	Language string
-	SinceMS  int64 // when it was confirmed
+	SinceMS  int64 // when its link was issued
 }
 
 // Walk implements [fsm.Walker].
@@ -32,8 +32,8 @@ func (a *VisitorAddress) Walk(f *fsm.Codec) {
 // so that nothing is stored about an address whose owner has not agreed.
 type SetVisitorAddress struct {
 	User        chat.UserID
-	To          VisitorAddress // SinceMS is when the link was issued
-	Revocations uint64         // the link ends when [Account.Revocations] changes
+	To          VisitorAddress
+	Revocations uint64 // the link ends when [Account.Revocations] changes
 }
 
 // Walk implements [fsm.Walker].
@@ -55,13 +55,16 @@ func (in *change) setVisitorAddress(c SetVisitorAddress) (fsm.Result, error) {
 	old, _, err := find[VisitorAddress](in.W, in.key(kindVisitorAddress, ""))
 	revoked := in.Flags&Disabled != 0 || in.Revocations != c.Revocations
 	// Otherwise the recipient of a mistyped address could take the notices away from the corrected one.
-	superseded := c.To.SinceMS < old.SinceMS && c.To.Address != old.Address && !in.Future(old.SinceMS)
+	earlier := c.To.SinceMS < old.SinceMS && !in.Future(old.SinceMS)
+	superseded := earlier && c.To.Address != old.Address
 	if err != nil || revoked || superseded {
 		return LinkExpired(), err
 	}
 	if res, err := in.emailNotices(SetEmailNotices{User: c.User}); err != nil {
 		return res, err
 	}
-	c.To.SinceMS = in.TimeMS
+	if earlier {
+		c.To.SinceMS = old.SinceMS
+	}
 	return in.put(kindVisitorAddress, "", fsm.Write(nil, c.To), nil, 1)
 }

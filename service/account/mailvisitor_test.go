@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
@@ -25,6 +26,7 @@ func (m *mailing) askAsVisitor(visitor chat.UserID, to string) error {
 // visitorLink asks for answers by email, and returns the token of the emailed link.
 func (m *mailing) visitorLink(visitor chat.UserID, to string) string {
 	m.t.Helper()
+	m.wait(time.Second) // links are ordered by the time at which they were issued
 	m.want(chat.OK, m.askAsVisitor(visitor, to))
 	_, token, _ := strings.Cut(m.nextLink(to), "#")
 	return token
@@ -67,6 +69,17 @@ func TestEarlierVisitorLinkCannotTakeTheNotices(t *testing.T) {
 	mistyped := m.visitorLink("visitor", "anne@example.org")
 	m.want(chat.OK, m.confirmAsVisitor(m.visitorLink("visitor", annAddress)))
 	m.want(chat.NotFound, m.confirmAsVisitor(mistyped))
+	m.wantVisitorAddress("visitor", annAddress)
+}
+
+// The visitor corrects their address, but the link to the first one is opened first.
+func TestLaterVisitorLinkReplacesAConfirmedAddress(t *testing.T) {
+	m := openMailing(t)
+	m.openTicket("visitor")
+	mistyped := m.visitorLink("visitor", "anne@example.org")
+	corrected := m.visitorLink("visitor", annAddress)
+	m.want(chat.OK, m.confirmAsVisitor(mistyped))
+	m.want(chat.OK, m.confirmAsVisitor(corrected))
 	m.wantVisitorAddress("visitor", annAddress)
 }
 
