@@ -210,14 +210,20 @@ func (m *Machine) startOfHistory(h *hot, user chat.UserID) (rows.HeadInfo, error
 }
 
 // add writes the read state of a member whom the latest entry adds. See [ChangeMembers.Unread] for the parameter `unread`.
-func (m *Machine) add(h *hot, c chat.Change, unread bool) (err error) {
-	read := h.HeadInfo
-	if unread {
-		if read, err = m.startOfHistory(h, c.User); err != nil {
-			return err
-		}
+func (m *Machine) add(h *hot, c chat.Change, unread bool) error {
+	if !unread {
+		return m.join(h, c.User, c.Role, h.HeadInfo)
 	}
-	return m.join(h, c.User, c.Role, read)
+	read, err := m.startOfHistory(h, c.User)
+	if err != nil {
+		return err
+	}
+	k, _, err := rows.ReadMark(m.tx.W, m.tx.Group, c.User, h.ID)
+	if err != nil {
+		return err
+	}
+	k.EmailAll = h.Kind == chat.Group // the conversation is handed to this member, as a ticket is to an agent
+	return m.joinWith(h, c.User, k, c.Role, read)
 }
 
 // changeMarks updates the read state rows after a member change, which must be the latest entry.

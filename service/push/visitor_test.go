@@ -5,7 +5,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv"
+	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/fsm/user"
 )
 
@@ -28,5 +30,29 @@ func TestEmailBringsAVisitorTheWholeAnswer(t *testing.T) {
 		w.must("visitor", user.SetEmailNotices{User: "visitor", Off: true})
 		w.tell("ticket", conv.Append{Text: "Anything else?"})
 		w.expect(noticeTime)
+	})
+}
+
+// The visitor ann writes in her ticket, which then goes to bob, and later to cy.
+func TestEmailBringsATicketToItsAgent(t *testing.T) {
+	withEmail(t, func(w *mailCluster) {
+		create := fsmtest.Group("ticket", "ann", w.id())
+		create.Title, create.Policy = "", chat.AllHistory
+		w.must("ticket", create)
+		assign := func(agent chat.UserID) {
+			add := fsmtest.Change("ticket", "ann", w.id(), chat.Admin, agent)
+			add.Unread = true
+			w.must("ticket", add)
+		}
+		w.tell("ticket", conv.Append{Text: "Where is my parcel?"})
+		w.expect(noticeTime)
+		assign("bob")
+		w.expect(noticeTime, "bob> Where is my parcel?")
+
+		w.tell("ticket", conv.Append{Text: "Hello?"})
+		w.tell("tea", conv.Append{Text: "This is no ticket"})
+		w.expect(noticeTime, "bob> Hello?")
+		assign("cy")
+		w.expect(noticeTime, "cy> Where is my parcel?> Hello?")
 	})
 }

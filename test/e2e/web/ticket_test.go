@@ -140,6 +140,23 @@ func TestTicket(t *testing.T) {
 	call[string](page.chatFrame(), "says", ".system", "removed")
 }
 
+// TestAgentRepliesReachTheVisitor has ann answer her own message in its thread, which the visitor bob does not follow.
+func TestAgentRepliesReachTheVisitor(t *testing.T) {
+	t.Parallel()
+	c, _, ann := withAnn(t)
+	bob := program(t, c, "bob")
+	defer func() { _ = bob.Close() }()
+	w := writer{ann, c, bob, "ticket"}
+	w.must(bob.Create(t.Context(), client.Conversation{Conv: w.conv, Kind: chat.Group, Members: []chat.Change{{User: "ann", Role: chat.Writer}}}))
+	w.must(bob.Alter(t.Context(), w.conv, client.Changes{Data: `{"status":"open"}`}))
+	phone := program(t, c, "ann")
+	defer func() { _ = phone.Close() }()
+	w.load(fmt.Sprint("/thread/", sendAs(t, phone, client.Message{Conv: w.conv, Text: "Let me look"})))
+	call[bool](ann, "gone", ".also")
+	call[bool](ann, "writeIn", ".side", "It arrives tomorrow")
+	call[string](ann, "says", ".talk .mine[data-seq]", "It arrives tomorrow")
+}
+
 // TestSiteControlsTheChat uses the site's own launcher, and navigates as Turbo does to a page with an inline chat and back.
 func TestSiteControlsTheChat(t *testing.T) {
 	t.Parallel()

@@ -82,7 +82,7 @@ function Answers({ model, room, thread, start, leave }) {
   const jump = (seq) => own.current.go(seq);
   const { over, setFailure, render, ...messages } = useMessages({ model, room, log, draft, jump, leave, thread: thread.root, from: thread.reads.from });
   const title = html`<bdi>${model.title(room)}</bdi>`;
-  const threadOnly = room.threaded && !also;
+  const threadOnly = room.offersThreadOnly && !also;
   const send = (message) => {
     room.send({ ...message, target: draft.reply?.seq ?? thread.target, ...(threadOnly && { only: "thread", everyone: undefined }) });
     setAlso(false);
@@ -90,7 +90,7 @@ function Answers({ model, room, thread, start, leave }) {
   };
   const withNote = (item, before, after) => [
     ...render(item, before, after),
-    room.threaded && item.target > 0 && !item.only && isLiving(item) &&
+    room.offersThreadOnly && item.target > 0 && !item.only && isLiving(item) &&
       html`<li class="system" key="also ${item.id}">${rich("thread.alsoSent", { title })}</li>`,
   ];
   const pending = asEntries(thread.unsent, model.me);
@@ -112,7 +112,7 @@ function Answers({ model, room, thread, start, leave }) {
       label=${t("messages.replyInThread")} placeholder=${t("messages.replyInThread")} onSend=${send} box=${box} threadOnly=${threadOnly}
       target=${thread.target} stacked />`}
     ${!writable && html`<${UnsentDraft} draft=${draft} />`}
-    ${room.threaded && room.listed && html`<div class="also">
+    ${room.offersThreadOnly && room.listed && html`<div class="also">
       ${writable && html`<label><input type="checkbox" checked=${also} onChange=${({ target }) => setAlso(target.checked)} />
         <span class="cut">${rich("thread.alsoSend", { title })}</span></label>`}
       <button class="btn bare s" title=${thread.following ? t("thread.unfollowHint") : t("thread.followHint")} onClick=${follow}>

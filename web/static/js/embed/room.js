@@ -15,7 +15,7 @@ export class EmbeddedRoom extends Room {
   get ticket() {
     if (options.mode) return options.mode === "support";
     const { row, info } = this;
-    return (row.kind ?? info?.kind) !== "channel" && (!(row.title ?? info?.title) || ["open", "closed"].includes(String(info?.data?.status)));
+    return this.hasDeskStatus || ((row.kind ?? info?.kind) !== "channel" && !(row.title ?? info?.title));
   }
 
   /** Whether the desk has closed the ticket, as docs/guides/support-desk.md describes. */
@@ -23,9 +23,9 @@ export class EmbeddedRoom extends Room {
     return this.ticket && this.info?.data?.status === "closed";
   }
 
-  /** In a ticket, replies are never thread-only. */
-  get threaded() {
-    return !this.ticket && super.threaded;
+  /** The site decides whether this is a ticket. */
+  get offersThreadOnly() {
+    return this.threaded && !this.ticket;
   }
 
   /** Returns whether a visitor has no use for a system message. Only the arrival of an agent concerns them. @param {Entry} entry */

@@ -55,6 +55,17 @@ export class Room extends LiveTimeline {
     return this.client.has("notify");
   }
 
+  /** Whether a support desk has given the conversation a status, as docs/guides/support-desk.md describes. */
+  get hasDeskStatus() {
+    const { row, info } = this;
+    return (row.kind ?? info?.kind) !== "channel" && ["open", "closed"].includes(String(info?.data?.status));
+  }
+
+  /** Whether a reply can stay in its thread. In a ticket, the other side may not follow that thread, and would miss it. */
+  get offersThreadOnly() {
+    return this.threaded && !this.hasDeskStatus;
+  }
+
   get asGuest() {
     return !!this.client.known?.guest;
   }
