@@ -31,7 +31,7 @@ var scriptTagNames = []struct{ kind, files, pattern string }{
 	{"data attribute", loaderSource, `\boptions\.(?P<name>\w+)`},
 	{"property of window", loaderSource, `\bpage\.(?P<name>\w+)`},
 	{"method of window.chatnode", loaderSource, `\bpage\.chatnode = \{(?P<fields>.*)\};`},
-	{"method of the session route", loaderSource, `fetch\(options\.session, \{ method: "(?P<name>\w+)"`},
+	{"method of the session route", loaderSource, `fetch\((?:options\.session|route), \{ method: "(?P<name>\w+)"`},
 	{"field of the session route", embedSources, `const \{(?P<fields>.*)\} = session\b`},
 	{"element", loaderSource, `createElement\("(?P<name>\w+-\w+)"\)`},
 
