@@ -124,7 +124,7 @@ var otherFields = map[string]string{
 		POST email/link: token
 		POST email/reset: locale
 		POST email/verification: locale password
-		POST email/visitor: token
+		POST email/visitor: locale token
 		POST conversations/{conv}/email: locale page
 		POST invitation: join
 		POST conversations/{conv}/accept: code
