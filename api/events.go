@@ -18,7 +18,7 @@ import (
 // Parameters of server-sent events (SSE), as defined in the HTML standard.
 const (
 	eventsType    = "text/event-stream"
-	eventsRest    = 25 * time.Second // the idle time after which a keepalive comment is sent
+	eventsRest    = 5 * time.Second  // the idle time after which a keepalive comment is sent; OkHttp gives up after 10 seconds
 	eventsWait    = 45 * time.Second // the timeout for the client to read a write
 	eventsRestart = 2 * time.Second  // the default reconnection delay for clients
 )
@@ -168,11 +168,28 @@ func (t *stream) add(r *wire.Reply) {
 	t.buf.Write(append(wire.AppendBody(b, r), "\n\n"...))
 }
 
+// unicodeLineBreaks may appear unescaped in JSON and in events, but common line readers, such as those of Python, end a line at them.
+var unicodeLineBreaks = [...]struct{ raw, escaped []byte }{
+	{[]byte("\u0085"), []byte(`\u0085`)},
+	{[]byte("\u2028"), []byte(`\u2028`)},
+	{[]byte("\u2029"), []byte(`\u2029`)},
+}
+
+// escapeLineBreaks escapes the [unicodeLineBreaks] in events. They can occur only inside JSON strings.
+func escapeLineBreaks(events []byte) []byte {
+	for _, b := range unicodeLineBreaks {
+		if bytes.Contains(events, b.raw) {
+			events = bytes.ReplaceAll(events, b.raw, b.escaped)
+		}
+	}
+	return events
+}
+
 // flush writes the buffer to the client, with a deadline of eventsWait.
 func (t *stream) flush() error {
 	defer t.buf.Reset()
 	_ = t.out.SetWriteDeadline(time.Now().Add(eventsWait)) // see limitWriting for why the error is ignored
-	if _, err := t.w.Write(t.buf.Bytes()); err != nil {
+	if _, err := t.w.Write(escapeLineBreaks(t.buf.Bytes())); err != nil {
 		return err
 	}
 	return t.out.Flush()
