@@ -23,6 +23,7 @@ import (
 	"github.com/chatnode/chatnode/service/changestream"
 	"github.com/chatnode/chatnode/service/convlist"
 	"github.com/chatnode/chatnode/service/incoming"
+	"github.com/chatnode/chatnode/service/liveview"
 	"github.com/chatnode/chatnode/service/presence"
 	"github.com/chatnode/chatnode/service/queries"
 	"github.com/chatnode/chatnode/service/writes"
@@ -52,6 +53,7 @@ type Deps struct {
 	Tracer    *trace.Tracer                           // nil if tracing is disabled
 	Tails     func(id chat.ConvID, moved func()) Tail // follows a conversation for a long poll, and calls `moved` when it grows
 	Listen    Listen                                  // for event streams
+	Attend    Attend                                  // for live views
 	Changes   *changestream.Stream
 	Verifier  *auth.Verifier
 	Accounts  *account.Service                        // nil when nobody signs in here
@@ -87,8 +89,7 @@ type Route struct {
 // the answer to HEAD.
 func ReadMethods() []string { return []string{http.MethodGet, http.MethodHead} }
 
-// Server answers HTTP requests. It holds no connection and no state of a
-// client, so any server of the cluster can answer any request.
+// Server answers HTTP requests. It keeps no state of a client beyond an open stream, so any server of the cluster can answer any request.
 type Server struct {
 	cfg       Config
 	deps      Deps
@@ -100,6 +101,9 @@ type Server struct {
 	waiters   chan struct{}   // one per long poll that waits
 	always    map[string]bool // paths of the routes that say so
 	transfers chan struct{}   // one per body that comes and large answer that goes
+
+	views   *liveview.Service
+	streams liveStreams
 
 	drain drain
 }
@@ -116,6 +120,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 		waiters: make(chan struct{}, cfg.WaitersMax), transfers: make(chan struct{}, cfg.TransfersMax),
 		drain: drain{begun: make(chan struct{})}, always: make(map[string]bool),
 	}
+	s.views = liveview.New(liveview.Deps{Backend: deps.Backend, Follow: deps.Follow, CPU: deps.CPU, Attend: deps.Attend, People: s.livePeople})
 	s.echo.HideBanner, s.echo.HidePort = true, true
 	s.echo.HTTPErrorHandler = s.fail
 	s.echo.Use(s.addRequestID, s.measure, allowOrigins(deps.Origins), s.limitWriting, s.admit, s.limitGuesses, s.recover, s.nameCluster)

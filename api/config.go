@@ -17,6 +17,7 @@ type Config struct {
 	RequestWait  time.Duration // for all of one request, until its answer has gone
 	RequestsMax  int           // in work at once
 	WaitersMax   int           // long polls that wait at once
+	LiveViewsMax int           // open at once
 	TransfersMax int           // at once of bodies that come and of large answers that go
 }
 
@@ -25,6 +26,7 @@ func DefaultConfig() Config {
 	return Config{
 		BodyBytesMax: wire.FrameBytesMax, ProposeWait: 10 * time.Second, ReadWait: 10 * time.Second,
 		WaitMax: 60 * time.Second, RequestWait: 150 * time.Second, RequestsMax: 2048, WaitersMax: 10_000, TransfersMax: 2048,
+		LiveViewsMax: 10_000,
 	}
 }
 
@@ -46,6 +48,7 @@ func (c Config) Validate() error {
 	}
 	positive("requests_max", c.RequestsMax > 0)
 	positive("waiters_max", c.WaitersMax > 0)
+	positive("live_views_max", c.LiveViewsMax > 0)
 	positive("transfers_max", c.TransfersMax > 0)
 	return errors.Join(errs...)
 }

@@ -27,6 +27,7 @@ func (s *Server) Drain(spread time.Duration) {
 	if !d.on {
 		d.on, d.spread = true, max(spread, time.Millisecond)
 		close(d.begun)
+		s.streams.wakeAll()
 	}
 }
 
@@ -52,4 +53,10 @@ func (s *Server) drained() error {
 	s.drain.mu.Lock()
 	defer s.drain.mu.Unlock()
 	return retryafter.Error(chat.ShuttingDn, "this node is draining; connect to another node", max(time.Millisecond, rand.N(s.drain.spread)))
+}
+
+func (s *Server) isDraining() bool {
+	s.drain.mu.Lock()
+	defer s.drain.mu.Unlock()
+	return s.drain.on
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/internal/origin"
 	"github.com/chatnode/chatnode/internal/testkit/conform"
+	"github.com/chatnode/chatnode/service/liveview"
 	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
 	"github.com/chatnode/chatnode/wire"
@@ -33,6 +34,9 @@ func eventsNode(t *testing.T) (*sessiontest.Cluster, *Server, string) {
 		Tails: func(id chat.ConvID, moved func()) Tail { return c.Tails(id, false, moved) },
 		Listen: func(ctx context.Context, wake func(), who auth.Principal, subscribe *wire.SubscribeRequest) Subscription {
 			return listener.Listen(ctx, wake, who, subscribe)
+		},
+		Attend: func(ctx context.Context, wake func(), who auth.Principal, subscribe *wire.SubscribeRequest) liveview.Session {
+			return listener.Attend(ctx, wake, who, subscribe)
 		},
 		Verifier: auth.NewVerifier(names{}, time.Now, nil), Now: time.Now,
 		Origins: origin.NewGuard(origin.Rules{}, false, deps.Logger), Logger: slog.New(slog.DiscardHandler),
@@ -148,6 +152,20 @@ func (s *events) upTo(seq, last int) {
 		if e.name == "entries" && e.id != fmt.Sprint(seq) {
 			s.t.Errorf("an event up to entry %d has the id %s", seq, e.id)
 		}
+	}
+}
+
+// Python's line readers would split an event at these characters.
+func TestEventsEscapeUnicodeLineBreaks(t *testing.T) {
+	c, _, url := eventsNode(t)
+	c.Room(t, "r", "bob")
+	c.Say(t, "r", 1, "a\u0085b\u2028c\u2029d")
+	lines := listen(t, url+"/v1/conversations/r/events?after=1", "bob", "").lines
+	for lines.Scan() && !strings.Contains(lines.Text(), `"text"`) {
+		continue
+	}
+	if !strings.Contains(lines.Text(), `"a\u0085b\u2028c\u2029d"`) {
+		t.Errorf("the event is %q", lines.Text())
 	}
 }
 

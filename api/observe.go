@@ -79,7 +79,8 @@ func prompt(c echo.Context) bool {
 	switch area {
 	case "conversations", "feed", "marks", "mentions", "search":
 		waits := r.Method == http.MethodGet && r.URL.Query().Has("wait")
-		return !waits && !strings.HasSuffix(route, "/events") && !strings.HasSuffix(route, "/picture")
+		streams := strings.HasSuffix(route, "/events") || strings.HasSuffix(route, "/live")
+		return !waits && !streams && !strings.HasSuffix(route, "/picture")
 	}
 	return false
 }

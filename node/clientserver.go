@@ -23,6 +23,7 @@ import (
 	"github.com/chatnode/chatnode/node/metrics"
 	"github.com/chatnode/chatnode/service/authz"
 	"github.com/chatnode/chatnode/service/fanout"
+	"github.com/chatnode/chatnode/service/liveview"
 	"github.com/chatnode/chatnode/service/queries"
 	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/service/usergroup"
@@ -105,7 +106,7 @@ func (n *base) startClientServer(ctx context.Context, client net.Listener, feeds
 	}
 	pages := origin.NewGuard(allowed, n.how.Dev, n.log)
 	sockets := ws.DefaultConfig()
-	sockets.ConnectionsMax = cmp.Or(n.cfg.Limits.Connections, sockets.ConnectionsMax)
+	sockets.ConnectionsMax = n.socketsMax()
 	sockets.PingEvery = n.cfg.Presence.PingInterval()
 	socket, err := ws.New(base, sockets, ws.Deps{
 		Session: deps, SessionConfig: &sessions, Origins: pages, Logger: n.log, Upgrades: limits.upgrades, BadTokens: limits.badTokens,
@@ -137,6 +138,11 @@ func (n *base) startClientServer(ctx context.Context, client net.Listener, feeds
 	go f.serve(port, conf, n.fatal)
 	n.run("client port", f.stop)
 	return nil
+}
+
+// socketsMax returns the limit on WebSocket connections. Live views have a limit of the same size.
+func (n *base) socketsMax() int {
+	return cmp.Or(n.cfg.Limits.Connections, ws.DefaultConfig().ConnectionsMax)
 }
 
 // newHTTPServer returns an HTTP server with timeouts that protect against slow clients. WebSocket connections are
@@ -210,7 +216,9 @@ func (n *base) handler(
 	}
 	routes = append(routes, n.scimRoute())
 	listener := session.NewListener(deps)
-	return api.New(api.DefaultConfig(), api.Deps{
+	cfg := api.DefaultConfig()
+	cfg.LiveViewsMax = n.socketsMax()
+	return api.New(cfg, api.Deps{
 		Clock: n.clock, CPU: n.cpu,
 		Backend: deps.Backend, Marks: deps.Marks, Follow: deps.Follow, Presence: n.present, Sharing: deps.Sharing, Shedder: deps.Shedder,
 		Sender: deps.Sender, Typing: deps.Typing, Incoming: n.incomingWebhooks(deps), Tracer: n.tracer, Changes: n.changes.stream,
@@ -221,6 +229,9 @@ func (n *base) handler(
 		Tails: func(id chat.ConvID, moved func()) api.Tail { return deps.Tails(id, false, moved) },
 		Listen: func(ctx context.Context, wake func(), who auth.Principal, subscribe *wire.SubscribeRequest) api.Subscription {
 			return listener.Listen(ctx, wake, who, subscribe)
+		},
+		Attend: func(ctx context.Context, wake func(), who auth.Principal, subscribe *wire.SubscribeRequest) liveview.Session {
+			return listener.Attend(ctx, wake, who, subscribe)
 		},
 	})
 }

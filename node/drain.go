@@ -141,6 +141,7 @@ func (f *clientServer) stop(ctx context.Context) error {
 	if shut != nil {
 		shut = errors.Join(shut, f.http.Close())
 	}
+	f.api.CloseLiveViews()
 	<-f.done
 	return shut
 }

@@ -2,6 +2,9 @@ package wire
 
 import "github.com/chatnode/chatnode/chat"
 
+// AppendFeedRow appends a row to dst as a JSON object.
+func AppendFeedRow(dst []byte, r *FeedRow) []byte { return braces(appendFeedRow(dst, r), len(dst)) }
+
 // Entry returns the conversation's latest entry if the row has all of it, so that a client need not read it. That is the case for a message
 // of at most 200 characters that has only text, if the request has asked for last messages.
 func (r *FeedRow) Entry() (e chat.Entry, ok bool) {

@@ -174,6 +174,11 @@ func (p *feedPosition) set(key, value uint64) {
 	}
 }
 
+// PlaceBefore returns the pagination cursor of the rows whose time is earlier than timeMS.
+func PlaceBefore(timeMS int64) string {
+	return placeText(reads.FeedPlace{TimeMS: timeMS - 1})
+}
+
 // placeText encodes a position in the conversation list as a pagination cursor.
 func placeText(p reads.FeedPlace) string {
 	return base64.RawURLEncoding.EncodeToString(append(binary.AppendUvarint(nil, uint64(p.TimeMS)), p.Conv...))
@@ -185,7 +190,8 @@ func parsePlace(text string) (p reads.FeedPlace, err error) {
 	}
 	b, err := base64.RawURLEncoding.DecodeString(text)
 	ms, n := binary.Uvarint(b)
-	if err != nil || n <= 0 || !chat.ValidConvID(b[n:]) {
+	valid := n > 0 && (n == len(b) || chat.ValidConvID(b[n:])) // see PlaceBefore
+	if err != nil || !valid {
 		return p, chat.E("feed", chat.Invalid, "the before parameter must be the pagination cursor returned with the previous page", err)
 	}
 	return reads.FeedPlace{TimeMS: int64(ms), Conv: chat.ConvID(b[n:])}, nil

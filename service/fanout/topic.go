@@ -66,7 +66,7 @@ type tailEntry struct {
 	seq     chat.Seq
 	json    []byte
 	removed []chat.Change // set if the entry removes members or bans a user
-	closes  bool          // the entry may change what users can read (see changesAccess), so sessions must read from storage
+	closes  bool          // the entry may change what users can read (see ChangesAccess), so sessions must read from storage
 	edits   chat.Seq      // for an edit, the edited message; otherwise 0
 	bare    []byte        // for an edit, the entry without its body, for users who may not see the edited message
 }
@@ -148,7 +148,7 @@ func (t *topic) push(e *chat.Entry) {
 	if entry.edits = e.EditedMessage(); entry.edits != 0 {
 		entry.bare, t.edit = wire.AppendEntry(nil, new(e.WithoutBody())), e.Seq
 	}
-	entry.closes = changesAccess(e)
+	entry.closes = ChangesAccess(e)
 	t.noteAccess(&entry)
 	for _, a := range t.audiences[1:] {
 		a.live.offer(entry, isMinor(e))
@@ -189,10 +189,10 @@ func (t *topic) keepsAccess(user chat.UserID, at chat.Seq) bool {
 	return max(t.access, t.removed[user]) <= at
 }
 
-// changesAccess reports whether an entry makes the conversation public or private, shares its earlier history, or deletes it.
+// ChangesAccess reports whether an entry makes the conversation public or private, shares its earlier history, or deletes it.
 // It searches the JSON for substrings, because the entry may change other settings too. A false match, which custom data can
 // cause, only costs a read.
-func changesAccess(e *chat.Entry) bool {
+func ChangesAccess(e *chat.Entry) bool {
 	text := e.Body.Text
 	return e.Type == chat.Edit && e.Target == 1 &&
 		(strings.Contains(text, `"open":`) || strings.Contains(text, `"share_history":`) || text == `{"deleted":true}`)

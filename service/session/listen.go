@@ -11,17 +11,21 @@ import (
 
 // Listener starts the sessions behind server-sent event streams. The HTTP API reaches it through an interface of its own.
 type Listener struct {
-	cfg  Config
-	deps Deps
+	cfg     Config
+	deps    Deps
+	present Deps // for the sessions of [Listener.Attend]
 }
 
 // NewListener returns a Listener with the default limits. Its sessions use only the dependencies that a subscription needs, so they
-// publish no presence and are not counted in the metrics of WebSocket requests.
+// are not counted in the metrics of WebSocket requests.
 func NewListener(d *Deps) *Listener {
-	return &Listener{
+	l := &Listener{
 		cfg:  DefaultConfig(),
 		deps: Deps{Backend: d.Backend, Tails: d.Tails, Registry: d.Registry, Logger: d.Logger, Clock: d.Clock, CPU: d.CPU},
 	}
+	l.present = l.deps
+	l.present.Presence = d.Presence
+	return l
 }
 
 // Listen starts a session with a single subscription for an authenticated user, as a server-sent event stream needs. The
@@ -30,6 +34,22 @@ func (l *Listener) Listen(ctx context.Context, wake func(), who auth.Principal, 
 	now := time.Now()
 	s := New(ctx, &l.cfg, &l.deps, wakeFunc(wake), "", now)
 	s.enter(who, chat.DeviceID("s-"+s.id), now)
+	s.subscribe(subscribe)
+	return s
+}
+
+// Attend is like [Listener.Listen] for a live view, whose user counts as online. The session receives typing indicators if it receives
+// read receipts. If subscribe is nil, the session has no output, and only ends when the user's credential does.
+func (l *Listener) Attend(ctx context.Context, wake func(), who auth.Principal, subscribe *wire.SubscribeRequest) *Session {
+	now := time.Now()
+	s := New(ctx, &l.cfg, &l.present, wakeFunc(wake), "", now)
+	s.enter(who, chat.DeviceID("s-"+s.id), now)
+	if subscribe == nil {
+		return s
+	}
+	if subscribe.Receipts {
+		s.hearTyping()
+	}
 	s.subscribe(subscribe)
 	return s
 }

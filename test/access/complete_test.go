@@ -40,6 +40,7 @@ var otherRoutes = map[string]string{
 		GET emoji, GET emoji/{emoji}, GET user-groups, GET user-groups/{handle}`,
 	"what the caller can read of each conversation": `
 		GET feed, GET search, GET mentions, GET threads, GET users/{user}/conversations, POST keys, GET conversations/{conv}/events, GET conversations/{conv}/picture,
+		GET live, GET live/older, GET conversations/{conv}/live, GET conversations/{conv}/live/older,
 		GET files/{conv}/{file}, GET files/{conv}/{file}/preview, POST files/{conv}/{file}/link, GET conversations/{conv}/user-groups/{handle}`,
 	"rows.ChangeContent":  `HEAD files/{conv}/{file}, PATCH files/{conv}/{file}, DELETE files/{conv}/{file}, PUT files/{conv}/{file}/preview`,
 	"rows.DeleteMessage":  `POST conversations/{conv}/messages/{seq}/close`,

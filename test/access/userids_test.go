@@ -17,7 +17,7 @@ import (
 // notUserIDs lists the names of strings that are no user ID in any request. Do not add a name that could also be used for one.
 const notUserIDs = `
 	?cluster ?conv ?convs ?challenge ?code ?data ?invite ?join ?languages ?link ?link_names ?locale ?next ?node ?page ?part ?require ?row ?state ?text ?token ?v
-	?wait ?zone {address} {conv} {device} {emoji} {file} {handle} {id} {invitation} {name} {provider} {secret} {token} {webhook}
+	?cursor ?wait ?zone {address} {conv} {device} {emoji} {file} {handle} {id} {invitation} {name} {provider} {secret} {token} {webhook}
 	about alt archive avatar avoid blur box challenge channel click cluster code content_type conv convs cursor detail device device_name email email_proof
 	emoji end endpoint file handle hash have id image invitation join key key_name auth p256dh label languages local_time locale logo logout_token name
 	new_password node options origin overlap page password payload prefix preview reason reference refresh_token roles scim_group scopes secret sha256

@@ -62,6 +62,7 @@ var rows = []row{
 	{path: "service/queries", rank: 32},
 	{path: "service/writes", rank: 33},
 	{path: "service/session", rank: 34},
+	{path: "service/liveview", rank: 33},
 	{path: "service/authz", rank: 30},
 	{path: "service/email", rank: 30},
 	{path: "service/fanout", rank: 30},

@@ -160,6 +160,10 @@ const messages = `
 	ann PUT scheduled/${reminder.id} {"kind":"message","conv":"room","text":"later","due_ms":$later,"version":1}
 	ann GET scheduled/${reminder.id}
 	ann GET $room/events
+	ann GET $room/live
+	ann GET $room/live/older?floor=100
+	ann GET live
+	ann GET live/older?floor=9000000000000
 	ann GET $room/entries?after=1000
 	ann GET search?q=tea until green`
 

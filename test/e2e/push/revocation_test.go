@@ -272,7 +272,7 @@ func (h *holder) connect(n *clustertest.Node) {
 		readers.Go(func() { done <- read() })
 	}
 	head := h.must(h.token, "GET", h.conv(), "").Head
-	for _, path := range []string{"/events", fmt.Sprintf("/entries?after=%d&wait=60s", head)} {
+	for _, path := range []string{"/events", "/live", fmt.Sprintf("/entries?after=%d&wait=60s", head)} {
 		r := h.request(ctx, n, h.token, "GET", h.conv()+path, "")
 		collect(func() string {
 			res, err := http.DefaultClient.Do(r)

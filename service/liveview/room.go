@@ -1,0 +1,190 @@
+package liveview
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strconv"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/sync/singleflight"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/shard/router"
+)
+
+const (
+	framesCached = 8               // as many as package fanout shares
+	expiryEvery  = 4 * time.Second // between two checks whether retention has removed messages
+)
+
+// roomKey identifies the viewers who can share items. Those contain their expiry, so a change of the retention period opens a new room.
+type roomKey struct {
+	conv        chat.ConvID
+	retentionMS int64
+}
+
+// room does the work that is the same for all viewers of a conversation on this node.
+type room struct {
+	roomKey
+	s       *Service
+	viewers atomic.Int64 // changed under the service's lock
+
+	// Thousands of viewers need each result at once. They wait for one flight and continue together, whereas a lock would serve them in turn.
+	decoding, reading singleflight.Group
+
+	mu        sync.Mutex // guards the following fields; never held during a read
+	frames    []*news
+	snapshots map[chat.Seq]cachedSnapshot
+	first     chat.Seq // the earliest entry that retention has left
+	firstAt   time.Time
+}
+
+// once returns a cached value. If there is none, one of the concurrent callers with the same key runs `load`, which fills the cache. That
+// continues if its caller disconnects, because the others depend on it.
+func once[T any](flights *singleflight.Group, key string, cached func() (T, bool), load func(context.Context) (T, error)) (T, error) {
+	if v, ok := cached(); ok {
+		return v, nil
+	}
+	result, err, _ := flights.Do(key, func() (any, error) {
+		if v, ok := cached(); ok { // another flight has just ended
+			return v, nil
+		}
+		ctx, cancel := context.WithTimeout(context.Background(), readWait)
+		defer cancel()
+		return load(ctx)
+	})
+	v, _ := result.(T)
+	return v, err
+}
+
+type cachedSnapshot struct {
+	*snapshot
+	readAt time.Time
+}
+
+func (s *Service) enter(key roomKey) *room {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	r := s.rooms[key]
+	if r == nil {
+		r = &room{roomKey: key, s: s, snapshots: make(map[chat.Seq]cachedSnapshot)}
+		s.rooms[key] = r
+	}
+	r.viewers.Add(1)
+	return r
+}
+
+// leave undoes [Service.enter]. It does nothing if r is nil.
+func (r *room) leave() {
+	if r == nil {
+		return
+	}
+	r.s.mu.Lock()
+	defer r.s.mu.Unlock()
+	if r.viewers.Add(-1) == 0 {
+		delete(r.s.rooms, r.roomKey)
+	}
+}
+
+// newsOf returns the meaning of a session's frame. Sessions at the same position produce the same text, which is therefore decoded once.
+func (r *room) newsOf(text string) (*news, error) {
+	cached := func() (*news, bool) {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		for _, n := range slices.Backward(r.frames) {
+			if n.text == text {
+				return n, true
+			}
+		}
+		return nil, false
+	}
+	return once(&r.decoding, text, cached, func(ctx context.Context) (*news, error) {
+		n, err := r.s.decode(ctx, r.roomKey, text)
+		if err != nil {
+			return nil, err
+		}
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		if len(r.frames) == framesCached {
+			r.frames = slices.Delete(r.frames, 0, 1)
+		}
+		r.frames = append(r.frames, n)
+		return n, nil
+	})
+}
+
+// snapshot returns the state of a message. It may lack the entry `wanted` if a read of that message began within [refreshEvery].
+func (r *room) snapshot(seq, wanted chat.Seq) (*snapshot, error) {
+	cached := func() (*snapshot, bool) {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		c, ok := r.snapshots[seq]
+		return c.snapshot, ok && (c.head >= wanted || time.Since(c.readAt) < refreshEvery)
+	}
+	return once(&r.reading, strconv.FormatUint(uint64(seq), 10), cached, func(ctx context.Context) (*snapshot, error) {
+		snap, err := r.s.readSnapshot(ctx, r.roomKey, reads.App, seq)
+		if err != nil {
+			return nil, err
+		}
+		if snap.post != nil && len(snap.post.note.Reactions) > 0 {
+			if snap.reactors, err = r.readReactors(ctx, snap.post); err != nil {
+				return nil, err
+			}
+		}
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		maps.DeleteFunc(r.snapshots, func(_ chat.Seq, c cachedSnapshot) bool { return time.Since(c.readAt) > readWait })
+		r.snapshots[seq] = cachedSnapshot{snap, time.Now()}
+		return snap, nil
+	})
+}
+
+// readReactors returns each user's reactions to a message. It returns nil if one read for each viewer is cheaper.
+func (r *room) readReactors(ctx context.Context, p *post) (map[chat.UserID][]string, error) {
+	var total uint64
+	for _, reaction := range p.note.Reactions {
+		total += reaction.Count
+	}
+	if pages := total / chat.ReactorsMax; int64(pages) >= r.viewers.Load() {
+		return nil, nil
+	}
+	all := make(map[chat.UserID][]string)
+	for q := (reads.ReactorsQuery{Conv: r.conv, Seq: p.entry.Seq, User: reads.App}); ; {
+		found, err := router.Ask(ctx, r.s.deps.Backend, q)
+		if err != nil {
+			return nil, err
+		}
+		for _, reactor := range found.List {
+			all[reactor.User] = append(all[reactor.User], reactor.Text)
+		}
+		if q.After = found.Next; q.After == "" {
+			return all, nil
+		}
+	}
+}
+
+// firstKept returns the earliest entry that retention has left. Its removals add no entry to the log, so they have to be polled.
+func (r *room) firstKept() (chat.Seq, error) {
+	cached := func() (chat.Seq, bool) {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		return r.first, time.Since(r.firstAt) < expiryEvery
+	}
+	return once(&r.reading, "first", cached, func(ctx context.Context) (chat.Seq, error) {
+		p, err := router.Ask(ctx, r.s.deps.Backend, reads.Query{Conv: r.conv, User: reads.App, Mode: reads.Latest, Limit: 1})
+		if err != nil || len(p.Visible) == 0 {
+			return 0, err
+		}
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		r.first, r.firstAt = p.Visible[0].From, time.Now()
+		if len(p.Entries) > 0 && hasExpired(&p.Entries[0], p.Head) {
+			r.first = p.Head + 1
+		}
+		return r.first, nil
+	})
+}

@@ -1,0 +1,173 @@
+package liveview
+
+import (
+	"context"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/chatnode/chatnode/auth"
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/service/queries"
+)
+
+// eventItemsMax is the number of items after which an event is complete, so that a client that has fallen behind gets events of bounded size.
+const eventItemsMax = 200
+
+// timeline is the view of a conversation's main timeline, or of one thread.
+type timeline struct {
+	Target
+	s       *Service
+	who     auth.Principal
+	scope   scope
+	wake    func()
+	session Session
+	room    *room
+
+	root     chat.Seq    // the thread's first message
+	access   rows.Access // what the viewer may see, as of the last reset
+	first    chat.Seq    // the client has been told that nothing exists before this entry
+	position chat.Seq    // the latest entry that the session has delivered
+
+	stale     map[chat.Seq]*staleMessage
+	refreshAt time.Time // when the stale messages are read; zero if that is not planned
+	typing    typists
+	expiryDue bool // retention has to be checked
+}
+
+func (t *timeline) reader() chat.UserID { return queries.ReaderOf(&t.who) }
+
+// Next implements [View].
+func (t *timeline) Next(ctx context.Context) (e Event, ended bool) {
+	if err := t.advance(ctx, &e); err != nil {
+		return Event{Reset: isGone(err)}, true // e may be incomplete
+	}
+	if !e.Empty() {
+		e.Cursor = t.cursor()
+	}
+	return e, false
+}
+
+// advance adds to an event what has happened since the last one.
+func (t *timeline) advance(ctx context.Context, e *Event) error {
+	resets, err := t.receive(e)
+	if err != nil {
+		return err
+	}
+	if resets || len(t.stale) > staleMax {
+		return t.restart(ctx, e)
+	}
+	if err := t.expire(e); err != nil {
+		return err
+	}
+	if typists := t.typing.report(e); len(typists) > 0 {
+		e.Put = append(e.Put, t.s.people.find(ctx, &t.who, typists).items()...)
+	}
+	return t.refresh(ctx, e)
+}
+
+// receive takes the frames of the session.
+func (t *timeline) receive(e *Event) (resets bool, err error) {
+	for len(e.Put) < eventItemsMax {
+		text, ended := t.session.NextText()
+		if ended {
+			return false, chat.E("live", chat.Unavailable, "the session has ended", nil)
+		}
+		if text == "" {
+			return resets, nil
+		}
+		n, err := t.room.newsOf(text)
+		if err != nil {
+			return false, err
+		}
+		if err := t.take(n, e); err != nil {
+			return false, err
+		}
+		resets = resets || n.resets || slices.ContainsFunc(n.changes, t.hidesRecount)
+	}
+	t.wake()
+	return resets, nil
+}
+
+func errRemoved() error {
+	return chat.E("live", chat.NotFound, "the conversation does not exist, or you are not a member of it", nil)
+}
+
+func (t *timeline) take(n *news, e *Event) error {
+	if n.removed {
+		return errRemoved()
+	}
+	if n.err != nil {
+		return n.err
+	}
+	t.position = max(t.position, n.head)
+	before := len(e.Put)
+	for i := range n.arrivals {
+		a := &n.arrivals[i]
+		t.typing.stop(a.sender)
+		if t.includes(a.thread, a.threadOnly) {
+			e.Put = append(e.Put, a.item)
+		}
+	}
+	if len(e.Put) > before {
+		e.Put = append(e.Put, n.people...)
+	}
+	for _, c := range n.changes {
+		t.markStale(c)
+	}
+	if t.Thread == 0 {
+		e.Put, e.Drop = append(e.Put, n.receipts...), append(e.Drop, n.departed...)
+	}
+	t.typing.start(n.typists)
+	return nil
+}
+
+// includes reports whether a message belongs to the view, given the first message of its thread.
+func (t *timeline) includes(thread chat.Seq, threadOnly bool) bool {
+	if t.Thread == 0 {
+		return !threadOnly
+	}
+	return thread == t.root
+}
+
+// cursor returns the cursor of an event that has everything except the stale messages.
+func (t *timeline) cursor() string {
+	sent := t.position
+	for _, m := range t.stale {
+		sent = min(sent, m.from-1)
+	}
+	return t.scope.cursor(uint64(t.first), strconv.FormatUint(uint64(sent), 10))
+}
+
+// expire raises the floor above the messages that retention has removed.
+func (t *timeline) expire(e *Event) error {
+	if !t.expiryDue {
+		return nil
+	}
+	t.expiryDue = false
+	first, err := t.room.firstKept()
+	if err != nil || first <= t.first {
+		return err
+	}
+	t.first = first
+	if first > t.access.Intervals[0].From {
+		e.Floor = uint64(first)
+	}
+	return nil
+}
+
+// Tick implements [View].
+func (t *timeline) Tick(now time.Time) {
+	t.session.Heard(mono.Of(now))
+	t.session.Tick(now)
+	t.typing.expire(now)
+	t.expiryDue = t.room.retentionMS > 0
+}
+
+// Close implements [View].
+func (t *timeline) Close(left bool) {
+	closeSession(t.session, left)
+	t.room.leave()
+}

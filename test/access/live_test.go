@@ -1,0 +1,141 @@
+package access
+
+import (
+	"fmt"
+	"net/url"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/chatnode/chatnode/node"
+)
+
+// liveRoom creates a group conversation of ann and bob, and returns its path.
+func (c *cluster) liveRoom(t *testing.T, conv string) string {
+	t.Helper()
+	c.succeed(t, "ann", "POST", "/v1/conversations", fmt.Sprintf(`{"conv":%q,"kind":"group","title":"Room","members":[{"user":"bob","role":"writer"}]}`, conv))
+	return "/v1/conversations/" + conv
+}
+
+func (v *viewer) expectResets(want int) {
+	v.t.Helper()
+	await(v.t, func() string {
+		if got := observe(v, func() int { return v.resets }); got != want {
+			return fmt.Sprintf("%s has got %d resets, want %d", v.user, got, want)
+		}
+		return ""
+	})
+}
+
+func TestLiveTimelineHasNamesReceiptsAndTyping(t *testing.T) {
+	t.Parallel()
+	c := start(t)
+	c.succeed(t, "ann", "PUT", "/v1/profile", `{"name":"Ann Lee"}`)
+	room := c.liveRoom(t, "tea")
+	bob := c.view(t, "bob", room+"/live", nil)
+	bob.expect("system", "created", "event")
+	c.succeed(t, "ann", "POST", room+"/typing", "")
+	bob.expect("typing", "[ann]", "users")
+	c.succeed(t, "ann", "POST", room+"/messages", `{"text":"one\u2028two\u0085three"}`)
+	bob.expect("message", "one\u2028two\u0085three", "text")
+	bob.expect("typing", "[]", "users")
+	c.succeed(t, "bob", "POST", room+"/messages", `{"text":"hello"}`)
+	c.succeed(t, "ann", "POST", "/v1/marks", `{"marks":[{"conv":"tea","read":3}]}`)
+	bob.expect("receipt", "ann|3", "user", "read")
+	if text := observe(bob, bob.received.String); strings.ContainsAny(text, "\u2028\u0085") || !strings.Contains(text, `"name":"Ann Lee"`) {
+		t.Errorf("the events have an unescaped line break, or lack ann's name: %s", text)
+	}
+	await(t, func() string {
+		if presence := c.succeed(t, "ann", "GET", "/v1/presence?conv=tea&users=bob", ""); !strings.Contains(presence, "online") {
+			return "a viewer is not online: " + presence
+		}
+		return ""
+	})
+}
+
+// A short absence resumes. A long one, a foreign cursor and a removal reset the view.
+func TestLiveTimelineResets(t *testing.T) {
+	t.Parallel()
+	c := start(t)
+	room := c.liveRoom(t, "tea")
+	bob := c.view(t, "bob", room+"/live", nil)
+	for i, missed := range []int{3, 201} {
+		bob.goOffline()
+		for range missed {
+			c.succeed(t, "ann", "POST", room+"/messages", `{"text":"hi"}`)
+		}
+		bob.connect()
+		bob.expectResets(1 + i)
+	}
+	other := c.view(t, "ann", room+"/live", nil)
+	other.goOffline()
+	bob.goOffline()
+	bob.cursor = other.cursor
+	bob.connect()
+	bob.expectResets(3)
+
+	offline := c.view(t, "bob", room+"/live", url.Values{"thread": {"2"}})
+	offline.goOffline()
+	c.succeed(t, "ann", "POST", room+"/members", `{"changes":[{"user":"bob","role":"none"}]}`)
+	offline.connect()
+	for _, v := range []*viewer{bob, offline} {
+		v.expect("message", "")
+	}
+	bob.expectResets(4)
+	offline.expectResets(2)
+	for path, want := range map[string]string{room + "/live": "404", room + "/live/older": "400", "/v1/live/older?floor=0": "400"} {
+		if got := c.plainRequest(t, "bob", "GET", path, ""); !strings.HasPrefix(got, want) {
+			t.Errorf("%s: %s, want the status %s", path, got, want)
+		}
+	}
+}
+
+func TestLiveTimelineLosesExpiredMessages(t *testing.T) {
+	t.Parallel()
+	c := start(t, func(cfg *node.Config) { cfg.Storage.EraseWithin = 4 * time.Second })
+	room := c.liveRoom(t, "tea")
+	c.succeed(t, "ann", "PATCH", room, `{"retention_ms":3000}`)
+	online, offline := c.view(t, "bob", room+"/live", nil), c.view(t, "ann", room+"/live", nil)
+	c.succeed(t, "ann", "POST", room+"/messages", `{"text":"soon gone"}`)
+	offline.expect("message", "soon gone", "text")
+	if m := offline.shown("message")[0]; m.number("expires") != m.number("time")+3000 {
+		t.Errorf("the message has the wrong expiry: %v", m)
+	}
+	offline.goOffline()
+	online.expect("message", "soon gone", "text")
+	online.expect("message", "", "text")
+	offline.connect()
+	offline.expect("message", "", "text")
+}
+
+// Bob has more conversations than fit on a page. Their rows change while he is online and while he is not.
+func TestLiveListHasWholeRows(t *testing.T) {
+	t.Parallel()
+	c := start(t)
+	for i := range 130 {
+		c.liveRoom(t, fmt.Sprint("room", i))
+	}
+	bob := c.view(t, "bob", "/v1/live", nil)
+	if shown := len(bob.shown("conversation")); shown >= 130 || !bob.loadOlder() || bob.loadOlder() {
+		t.Errorf("the first page has %d rows, and should be followed by one more", shown)
+	}
+	latestIs := func(rows int, want string) {
+		t.Helper()
+		await(t, func() string {
+			all := bob.shown("conversation")
+			row := objectOf(all[len(all)-1]["row"])
+			if got := fmt.Sprint(row["conv"], " ", row["title"], " ", row["unread"], " ", objectOf(row["last"])["text"]); got != want || len(all) != rows {
+				return fmt.Sprintf("the latest of %d rows is %q, want %d and %q", len(all), got, rows, want)
+			}
+			return ""
+		})
+	}
+	c.succeed(t, "ann", "POST", "/v1/conversations/room3/messages", `{"text":"hello"}`)
+	latestIs(130, "room3 Room 1 hello")
+	bob.goOffline()
+	c.succeed(t, "ann", "DELETE", "/v1/conversations/room3", "")
+	c.succeed(t, "ann", "POST", "/v1/conversations/room4/messages", `{"text":"again"}`)
+	bob.connect()
+	latestIs(129, "room4 Room 1 again")
+	bob.expectResets(1)
+}
