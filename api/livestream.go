@@ -3,10 +3,8 @@ package api
 import (
 	"bytes"
 	"context"
-	"maps"
 	"net"
 	"net/http"
-	"slices"
 	"strconv"
 	"sync"
 	"time"
@@ -87,13 +85,12 @@ func (l *liveStreams) wakeAll() {
 // CloseLiveViews disconnects the live views that [Server.Drain] has not ended yet, and waits for them.
 func (s *Server) CloseLiveViews() {
 	s.streams.mu.Lock()
-	sinks := slices.Collect(maps.Values(s.streams.all))
-	s.streams.mu.Unlock()
-	for _, out := range sinks {
+	for _, out := range s.streams.all {
 		if out != nil {
-			_ = out.SetWriteDeadline(time.Now()) // it may be closed already
+			_ = out.SetWriteDeadline(time.Now()) // the client may have closed it
 		}
 	}
+	s.streams.mu.Unlock()
 	s.streams.open.Wait()
 }
 
@@ -261,8 +258,8 @@ func (t *liveStream) close() {
 	if t.view != nil {
 		t.view.Close(left)
 	}
-	_ = t.out.Close() // the client may have closed it
-	t.s.streams.remove(t)
+	t.s.streams.remove(t) // first, because a response must not be used after its handler has returned
+	_ = t.out.Close()     // the client may have closed it
 }
 
 func appendRetry(dst []byte, wait time.Duration) []byte {

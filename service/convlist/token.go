@@ -176,7 +176,7 @@ func (p *feedPosition) set(key, value uint64) {
 
 // PlaceBefore returns the pagination cursor of the rows whose time is earlier than timeMS.
 func PlaceBefore(timeMS int64) string {
-	return placeText(reads.FeedPlace{TimeMS: timeMS - 1})
+	return placeText(reads.FeedPlace{TimeMS: max(timeMS-1, 1)}) // the zero place is the first page
 }
 
 // placeText encodes a position in the conversation list as a pagination cursor.

@@ -43,6 +43,7 @@ func (l *Listener) Listen(ctx context.Context, wake func(), who auth.Principal, 
 func (l *Listener) Attend(ctx context.Context, wake func(), who auth.Principal, subscribe *wire.SubscribeRequest) *Session {
 	now := time.Now()
 	s := New(ctx, &l.cfg, &l.present, wakeFunc(wake), "", now)
+	s.presence.oneWay = true
 	s.enter(who, chat.DeviceID("s-"+s.id), now)
 	if subscribe == nil {
 		return s

@@ -65,7 +65,7 @@ func (s *Session) enter(who auth.Principal, device chat.DeviceID, now time.Time)
 	entered := s.state == fresh
 	if entered {
 		s.state, s.who, s.device = live, who, device
-		s.presence.member = s.deps.Presence.Join(who.User, cmp.Or(who.Device, device))
+		s.presence.member = s.deps.Presence.Join(who.User, s.presence.deviceOf(&who, device))
 	}
 	s.mu.Unlock()
 	if !entered {

@@ -1,9 +1,11 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"time"
 
+	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/service/presence"
@@ -18,9 +20,19 @@ type presenceState struct {
 	typedAt     int64            // when the last typing indicator was forwarded
 	hearsTyping bool             // the client receives typing indicators
 	left        bool             // the client closed the connection deliberately, as when a browser tab is closed
+	oneWay      bool             // the client cannot answer, so it may have gone without notice
 
 	followsDrafts    bool // the client receives drafts_changed frames
 	followsScheduled bool // the client receives scheduled_changed frames
+}
+
+// deviceOf returns the device to report as connected, which gets no push notifications. A one-way connection therefore names none, as with a
+// long poll. Notifications then wait briefly for the user to read the message.
+func (p *presenceState) deviceOf(who *auth.Principal, own chat.DeviceID) chat.DeviceID {
+	if p.oneWay {
+		return ""
+	}
+	return cmp.Or(who.Device, own)
 }
 
 // presenceLife is how long a presence response is valid in a conversation that is too large for live updates.

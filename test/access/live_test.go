@@ -1,6 +1,7 @@
 package access
 
 import (
+	"encoding/json"
 	"fmt"
 	"net/url"
 	"strings"
@@ -138,4 +139,22 @@ func TestLiveListHasWholeRows(t *testing.T) {
 	bob.connect()
 	latestIs(129, "room4 Room 1 again")
 	bob.expectResets(1)
+}
+
+// Ann edits a message while bob is not a member. When it changes again after his return, he must not get that edit from the shared read.
+func TestLiveTimelineHidesEditsOfAnAbsence(t *testing.T) {
+	t.Parallel()
+	c := start(t)
+	room := c.liveRoom(t, "tea")
+	var ack struct{ Seq int }
+	if err := json.Unmarshal([]byte(c.succeed(t, "ann", "POST", room+"/messages", `{"text":"original"}`)), &ack); err != nil {
+		t.Fatal(err)
+	}
+	message := fmt.Sprint(room, "/messages/", ack.Seq)
+	c.succeed(t, "ann", "POST", room+"/members", `{"changes":[{"user":"bob","role":"none"}]}`)
+	c.succeed(t, "ann", "PATCH", message, `{"text":"secret"}`)
+	c.succeed(t, "ann", "POST", room+"/members", `{"changes":[{"user":"bob","role":"writer"}]}`)
+	bob := c.view(t, "bob", room+"/live", nil)
+	c.succeed(t, "ann", "PUT", message+"/reaction", `{"text":"👍"}`)
+	bob.expect("message", "original|map[👍:1]", "text", "reactions")
 }
