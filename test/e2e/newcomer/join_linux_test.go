@@ -39,6 +39,10 @@ func growCluster(t *testing.T, m *machine, block string) (stop func()) {
 		t.Errorf("after a restart, the third node says:\n%s", printed)
 	}
 	_, stopSecond = m.startServer(commands[0])
+	// A node reports a link only after it has been down for a while, so the cluster can look healthy just before the third node reports this one.
+	for _, port := range []string{"7400", "7402", "7404"} {
+		m.awaitOutput("curl -s http://127.0.0.1:"+port+"/metrics", "\nchatnode_members_reached 3\n")
+	}
 	m.awaitOutput("bin/chatnode status --data-dir data/dev", "is healthy")
 	return func() { stopSecond(); stopThird() }
 }
