@@ -98,10 +98,7 @@ func (s *Server) stream(c *call, t *stream, on Subscription) error {
 		}
 		if t.buf.Len() > 0 {
 			if !c.Response().Committed {
-				h := c.Response().Header()
-				h.Set(echo.HeaderContentType, eventsType)
-				h.Set(echo.HeaderCacheControl, "no-store")
-				h.Set("X-Accel-Buffering", "no") // disables response buffering in nginx
+				setEventHeaders(c.Response().Header())
 			}
 			if t.flush() != nil {
 				return nil // the client has disconnected
@@ -158,7 +155,7 @@ func (t *stream) add(r *wire.Reply) {
 	}
 	b := t.buf.AvailableBuffer()
 	if retry > 0 {
-		b = append(strconv.AppendInt(append(b, "retry: "...), retry.Milliseconds(), 10), '\n')
+		b = appendRetry(b, retry)
 	}
 	if id > 0 || r.Type == wire.Subscribed {
 		b = append(strconv.AppendUint(append(b, "id: "...), uint64(id), 10), '\n')
@@ -166,6 +163,17 @@ func (t *stream) add(r *wire.Reply) {
 	b = append(append(append(b, "event: "...), r.Type.String()...), "\ndata: "...)
 	r.Ref = 0
 	t.buf.Write(append(wire.AppendBody(b, r), "\n\n"...))
+}
+
+func setEventHeaders(h http.Header) {
+	h.Set(echo.HeaderContentType, eventsType)
+	h.Set(echo.HeaderCacheControl, "no-store")
+	h.Set("X-Accel-Buffering", "no") // disables response buffering in nginx
+}
+
+// appendRetry appends the field that tells a client how long to wait before it reconnects.
+func appendRetry(dst []byte, wait time.Duration) []byte {
+	return append(strconv.AppendInt(append(dst, "retry: "...), wait.Milliseconds(), 10), '\n')
 }
 
 // unicodeLineBreaks may appear unescaped in JSON and in events, but common line readers, such as those of Python, end a line at them.

@@ -5,11 +5,8 @@ import (
 	"context"
 	"net"
 	"net/http"
-	"strconv"
 	"sync"
 	"time"
-
-	"github.com/labstack/echo/v4"
 
 	"github.com/chatnode/chatnode/service/liveview"
 	"github.com/chatnode/chatnode/wire"
@@ -127,9 +124,7 @@ func (s *Server) streamView(c *call, open func(wake func()) (liveview.View, live
 // connect sends the response's header. The handler must call the result before it returns.
 func (t *liveStream) connect(c *call) (wait func()) {
 	h := c.Response().Header()
-	h.Set(echo.HeaderContentType, eventsType)
-	h.Set(echo.HeaderCacheControl, "no-store")
-	h.Set("X-Accel-Buffering", "no") // disables response buffering in nginx
+	setEventHeaders(h)
 	control := http.NewResponseController(c.Response().Writer)
 	if conn, _, err := control.Hijack(); err == nil {
 		t.s.setDate(h)
@@ -260,10 +255,6 @@ func (t *liveStream) close() {
 	}
 	t.s.streams.remove(t) // first, because a response must not be used after its handler has returned
 	_ = t.out.Close()     // the client may have closed it
-}
-
-func appendRetry(dst []byte, wait time.Duration) []byte {
-	return append(strconv.AppendInt(append(dst, "retry: "...), wait.Milliseconds(), 10), '\n')
 }
 
 // appendEvent appends an event whose ID is its cursor, so that a standard client resumes without help.

@@ -9,7 +9,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// Ann mentions bob twice and replies to his two messages, all in the main timeline. He sees those messages in another order.
+// A member gets two mentions and replies to their two messages, all in the main timeline, and sees those messages in another order.
 func TestSeenMessagesStopCounting(t *testing.T) {
 	s := newScene(t, fsm.Level9)
 	first, second := s.say("bob", 0), s.say("bob", 0)

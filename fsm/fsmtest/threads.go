@@ -79,7 +79,10 @@ func (c *Conversation) UnreadAnswers(u chat.UserID) (list []chat.Entry) {
 			continue
 		}
 		read, follows := c.followers[c.Thread(e.Seq)][u]
-		if isBehind := follows && e.Seq > read; isBehind && (e.ThreadOnly || c.Marks[u].unseen(e.Seq)) {
+		if !follows || e.Seq <= read {
+			continue
+		}
+		if e.ThreadOnly || c.Marks[u].unseen(e.Seq) {
 			list = append(list, e)
 		}
 	}

@@ -33,7 +33,7 @@ func (a *VisitorAddress) Walk(f *fsm.Codec) {
 type SetVisitorAddress struct {
 	User        chat.UserID
 	To          VisitorAddress
-	Revocations uint64 // the link ends when [Account.Revocations] changes
+	Revocations uint64 // the link is revoked when [Account.Revocations] changes
 }
 
 // Walk implements [fsm.Walker].

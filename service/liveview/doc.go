@@ -1,9 +1,9 @@
 // Package liveview keeps a client's copy of a timeline, a thread or the conversation list current. It sends whole items, so that the client
 // needs no rules for edits, deletions, reactions or votes. docs/guides/live-views.md describes the protocol.
 //
-// Each view has a session (package session), which ends with the user's credential and publishes their presence. For a timeline or a thread,
-// that session subscribes to the conversation, and so decides which entries the viewer gets, and when. The viewers of a conversation share a
-// room, which renders each new message once, and reads each changed message at most once per [refreshEvery].
+// Each view has a session (package session), which publishes the user's presence, and closes when their credential expires or is revoked. For a
+// timeline or a thread, that session subscribes to the conversation, and so decides which entries the viewer gets, and when. The viewers of a
+// conversation share a room, which renders each new message once, and reads each changed message at most once per [refreshEvery].
 //
 // Invariants:
 //
@@ -11,5 +11,5 @@
 //	V2  The version of a message is a sequence number up to which the item includes all changes.
 //	V3  A room reads with the application's rights. A viewer gets the result only if the message is within the viewer's current membership, and
 //	    only after the viewer's session has delivered all entries up to its version. A removal therefore arrives before any later change.
-//	V4  A view that cannot read ends. Its client reconnects with its cursor, and so misses nothing.
+//	V4  A view closes if a read fails. Its client reconnects with its cursor, and so misses nothing.
 package liveview

@@ -2,7 +2,7 @@ package liveview
 
 import (
 	"context"
-	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/chatnode/chatnode/auth"
@@ -23,11 +23,10 @@ type list struct {
 	wake    func()
 	session Session
 	live    *convlist.Live
-	cancel  context.CancelFunc // ends the reads of live
+	cancel  context.CancelFunc // cancels the reads of live
 
-	mu      sync.Mutex // guards the following fields; never held together with another lock
-	read    func()     // the next read of live, which Next runs
-	updates []wire.Feed
+	read   atomic.Pointer[func()] // the next read of live, which Next runs
+	update *wire.Feed             // the result of that read, if it has one
 }
 
 // OpenList opens the view of a user's conversation list, and returns its first event. The context limits only this call.
@@ -60,7 +59,8 @@ func (l *list) cursor(token string) string {
 	return l.scope.cursor(uint64(l.s.deps.Backend.Clock().Now().Unix()), token)
 }
 
-// start follows the list anew. It returns the changes since a sync token, or a reset if there is no token or too much has changed.
+// start subscribes to the list, replacing any earlier subscription. It returns the changes since a sync token, or a reset if there is no token
+// or too much has changed.
 func (l *list) start(ctx context.Context, token string) (Event, error) {
 	ctx, cancel := context.WithTimeout(ctx, readWait)
 	defer cancel()
@@ -69,7 +69,6 @@ func (l *list) start(ctx context.Context, token string) (Event, error) {
 	if _, err := l.live.Open(req); err != nil {
 		return Event{}, err
 	}
-	l.takeUpdates() // of the list that Open has replaced
 	rep, err := l.live.Fetch(ctx, req)
 	if err != nil {
 		return Event{}, err
@@ -88,48 +87,33 @@ func (l *list) start(ctx context.Context, token string) (Event, error) {
 
 // Schedule implements [convlist.Client].
 func (l *list) Schedule(read func()) bool {
-	l.mu.Lock()
-	l.read = read
-	l.mu.Unlock()
+	l.read.Store(&read)
 	l.wake()
 	return true
 }
 
-// Push implements [convlist.Client].
-func (l *list) Push(update wire.Feed) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.updates = append(l.updates, update)
-}
-
-func (l *list) takeUpdates() []wire.Feed {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	updates := l.updates
-	l.updates = nil
-	return updates
-}
+// Push implements [convlist.Client]. Only the read that Next runs calls it.
+func (l *list) Push(update wire.Feed) { l.update = &update }
 
 // Next implements [View].
 func (l *list) Next(ctx context.Context) (e Event, ended bool) {
 	if text, ended := l.session.NextText(); text != "" || ended { // its only frame is bye
 		return Event{}, true
 	}
-	l.mu.Lock()
-	read := l.read
-	l.read = nil
-	l.mu.Unlock()
-	if read != nil {
-		read()
+	if read := l.read.Swap(nil); read != nil {
+		(*read)()
 	}
-	for _, update := range l.takeUpdates() {
-		if update.Before != "" {
-			e, err := l.start(ctx, "")
-			return e, err != nil
-		}
-		l.s.addRows(ctx, &l.who, update.Rows, &e)
-		e.Cursor = l.cursor(update.Token)
+	update := l.update
+	l.update = nil
+	switch {
+	case update == nil:
+		return Event{}, false
+	case update.Before != "": // the changes do not fit in one update
+		e, err := l.start(ctx, "")
+		return e, err != nil
 	}
+	e.Cursor = l.cursor(update.Token)
+	l.s.addRows(ctx, &l.who, update.Rows, &e)
 	return e, false
 }
 

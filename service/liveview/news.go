@@ -27,8 +27,7 @@ type news struct {
 	departed []string // the keys of the removed members' receipts
 	typists  []chat.UserID
 
-	removed bool  // the viewer has lost access
-	err     error // the session has failed or ended
+	err error // the viewer has lost access, or the session has failed or closed
 }
 
 // arrival is a new message or system message.
@@ -39,7 +38,7 @@ type arrival struct {
 	item       []byte
 }
 
-// entryChange says that the entry `by` has changed a message.
+// entryChange identifies a message and the entry that has changed it.
 type entryChange struct {
 	message, by chat.Seq
 	deletes     bool
@@ -64,7 +63,7 @@ func (s *Service) decode(ctx context.Context, key roomKey, text string) (*news, 
 		case wire.Typing:
 			n.typists = append(n.typists, r.User)
 		case wire.Unsubscribed:
-			n.removed = true
+			n.err = errRemoved()
 		case wire.Error, wire.Bye:
 			n.err = &chat.Error{Code: r.Code, Reason: r.Reason, Args: r.Args, Msg: r.Message, RetryAfter: time.Duration(r.RetryAfterMS) * time.Millisecond}
 		}
@@ -111,7 +110,7 @@ func appendChanges(list []entryChange, e *chat.Entry) []entryChange {
 	return list
 }
 
-// appendDeparted appends the keys of the receipts that an entry ends.
+// appendDeparted appends the receipt keys of the members whom an entry removes.
 func appendDeparted(keys []string, e *chat.Entry) []string {
 	if e.Type != chat.MemberRemoved {
 		return keys

@@ -43,9 +43,19 @@ func (t *timeline) open(ctx context.Context, cursor string, e *Event) error {
 	ctx, cancel := context.WithTimeout(ctx, readWait)
 	defer cancel()
 	// The subscription comes first, so that the reads cover everything before its first entry.
-	opening, err := t.subscribe(ctx)
+	frame, err := t.subscribe(ctx)
 	if err != nil {
 		return err
+	}
+	if err := t.enterRoom(ctx); err != nil {
+		return err
+	}
+	opening, err := t.room.newsOf(frame)
+	if err != nil {
+		return err
+	}
+	if opening.err != nil {
+		return opening.err
 	}
 	if t.Thread != 0 {
 		thread, err := router.Ask(ctx, t.s.deps.Backend, reads.ThreadQuery{Conv: t.Conv, User: t.reader(), Seq: t.Thread})
@@ -54,13 +64,6 @@ func (t *timeline) open(ctx context.Context, cursor string, e *Event) error {
 		}
 		t.root = thread.Root
 	}
-	if err := t.enterRoom(ctx); err != nil {
-		return err
-	}
-	opening, err = t.room.newsOf(opening.text) // its entries need the room's retention period
-	if err != nil {
-		return err
-	}
 	resumed, err := t.resume(ctx, cursor, opening.start, e)
 	if err == nil && !resumed {
 		err = t.reset(ctx, e)
@@ -68,13 +71,13 @@ func (t *timeline) open(ctx context.Context, cursor string, e *Event) error {
 	if err != nil {
 		return err
 	}
-	t.typing.changed = t.Thread == 0 // the client may remember someone who has stopped
+	t.typing.changed = t.Thread == 0 // a resuming client may still show someone who has stopped typing
 	t.typing.report(e)
 	return t.take(opening, e) // the reads above have seen its entries, so it needs no further reset
 }
 
 // subscribe starts the session, and returns its first frame.
-func (t *timeline) subscribe(ctx context.Context) (*news, error) {
+func (t *timeline) subscribe(ctx context.Context) (string, error) {
 	answered := wake.New()
 	notify := func() {
 		answered.Notify()
@@ -83,17 +86,13 @@ func (t *timeline) subscribe(ctx context.Context) (*news, error) {
 	req := &wire.SubscribeRequest{Header: wire.Header{Ref: 1, Conv: t.Conv}, Receipts: t.Thread == 0}
 	t.session = t.s.deps.Attend(context.Background(), notify, t.who, req)
 	for {
-		if text, _ := t.session.NextText(); text != "" {
-			n, err := t.s.decode(ctx, roomKey{conv: t.Conv}, text)
-			if err != nil {
-				return nil, err
-			}
-			return n, n.err
+		if frame, _ := t.session.NextText(); frame != "" {
+			return frame, nil
 		}
 		select {
 		case <-answered:
 		case <-ctx.Done():
-			return nil, chat.E("live", chat.Timeout, "the request timed out; try again", ctx.Err())
+			return "", chat.E("live", chat.Timeout, "the request timed out; try again", ctx.Err())
 		}
 	}
 }

@@ -14,7 +14,7 @@ import (
 const (
 	peopleCached = 10_000
 	peopleLife   = time.Minute
-	peopleWait   = time.Second // a message waits no longer for its sender's name
+	peopleWait   = time.Second // the timeout for reading a sender's name
 )
 
 // Person is what a view shows of a user.

@@ -3,7 +3,6 @@ package liveview
 import (
 	"context"
 	"encoding/json"
-	"slices"
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
@@ -41,24 +40,26 @@ func (s *Service) fetchRows(ctx context.Context, who *auth.Principal, place stri
 	return rep.Feed, nil
 }
 
-// pageOfRows converts a page to an event. A floor is a time, so the page is extended until it has all rows with the time of its last one.
+// pageOfRows converts a page to an event. The next page may have more rows with the time of the last one, so the floor is just above that
+// time. If that would leave nothing to show, the page is extended.
 func (s *Service) pageOfRows(ctx context.Context, who *auth.Principal, f wire.Feed) (e Event, err error) {
 	rows := f.Rows
-	for f.Before != "" && e.Floor == 0 {
+	for f.Before != "" && haveOneTime(rows) {
 		if f, err = s.fetchRows(ctx, who, f.Before); err != nil {
 			return Event{}, err
 		}
-		end := len(f.Rows)
-		if len(rows) > 0 {
-			last := rows[len(rows)-1].TimeMS
-			if older := slices.IndexFunc(f.Rows, func(r wire.FeedRow) bool { return r.TimeMS < last }); older >= 0 {
-				end, e.Floor = older, uint64(last)
-			}
-		}
-		rows = append(rows, f.Rows[:end]...)
+		rows = append(rows, f.Rows...)
+	}
+	if f.Before != "" {
+		e.Floor = uint64(rows[len(rows)-1].TimeMS) + 1
 	}
 	s.addRows(ctx, who, rows, &e)
 	return e, nil
+}
+
+// haveOneTime reports whether sorted rows, if there are any, all have the same time.
+func haveOneTime(rows []wire.FeedRow) bool {
+	return len(rows) == 0 || rows[0].TimeMS == rows[len(rows)-1].TimeMS
 }
 
 // addRows adds rows to an event, with the users whom they name.

@@ -28,7 +28,7 @@ type Backend interface {
 type Session interface {
 	// NextText returns the next frame. If there is none, it returns "", and reports whether the session has ended.
 	NextText() (text string, ended bool)
-	// Tick ends the session if its token has expired.
+	// Tick closes the session if its token has expired.
 	Tick(now time.Time)
 	// Heard keeps the user online. The time is from mono.Now.
 	Heard(at int64)

@@ -13,8 +13,8 @@ import (
 	"github.com/chatnode/chatnode/service/queries"
 )
 
-// eventItemsMax is the number of items after which an event is complete, so that a client that has fallen behind gets events of bounded size.
-const eventItemsMax = 200
+// receiveBytesMax is the size of the frames after which an event is complete, so that a client that has fallen behind gets events of bounded size.
+const receiveBytesMax = 256 << 10
 
 // timeline is the view of a conversation's main timeline, or of one thread.
 type timeline struct {
@@ -70,7 +70,7 @@ func (t *timeline) advance(ctx context.Context, e *Event) error {
 
 // receive takes the frames of the session.
 func (t *timeline) receive(e *Event) (resets bool, err error) {
-	for len(e.Put) < eventItemsMax {
+	for received := 0; received < receiveBytesMax; {
 		text, ended := t.session.NextText()
 		if ended {
 			return false, chat.E("live", chat.Unavailable, "the session has ended", nil)
@@ -78,6 +78,7 @@ func (t *timeline) receive(e *Event) (resets bool, err error) {
 		if text == "" {
 			return resets, nil
 		}
+		received += len(text)
 		n, err := t.room.newsOf(text)
 		if err != nil {
 			return false, err
@@ -87,7 +88,7 @@ func (t *timeline) receive(e *Event) (resets bool, err error) {
 		}
 		resets = resets || n.resets || slices.ContainsFunc(n.changes, t.hidesRecount)
 	}
-	t.wake()
+	t.wake() // the session has more
 	return resets, nil
 }
 
@@ -96,9 +97,6 @@ func errRemoved() error {
 }
 
 func (t *timeline) take(n *news, e *Event) error {
-	if n.removed {
-		return errRemoved()
-	}
 	if n.err != nil {
 		return n.err
 	}
@@ -151,10 +149,7 @@ func (t *timeline) expire(e *Event) error {
 	if err != nil || first <= t.first {
 		return err
 	}
-	t.first = first
-	if first > t.access.Intervals[0].From {
-		e.Floor = uint64(first)
-	}
+	t.first, e.Floor = first, uint64(first)
 	return nil
 }
 

@@ -8,7 +8,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// typingFor is how long a typing indicator lasts. It ends at the next tick after that.
+// typingFor is how long a typing indicator lasts. The next tick then removes it.
 const typingFor = 5 * time.Second
 
 // typists is who is typing in a conversation, as far as one viewer knows.

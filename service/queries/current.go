@@ -106,11 +106,13 @@ func ReadEdits(ctx context.Context, b Backend, reader chat.UserID, list []Curren
 			if chat.CodeOf(err) == chat.NotFound { // the conversation has just been deleted
 				return nil
 			}
-			if err == nil && len(page.Entries) > 0 && page.Entries[0].Seq == m.edit && !page.Entries[0].Erased() {
-				edit := &page.Entries[0]
+			if err != nil || len(page.Entries) == 0 {
+				return err
+			}
+			if edit := &page.Entries[0]; edit.Seq == m.edit && !edit.Erased() {
 				m.takeEdit(edit, textBytes.Add(int64(len(edit.Body.Text))) <= currentTextBytesMax)
 			}
-			return err
+			return nil
 		})
 	}
 	return group.Wait()

@@ -39,7 +39,7 @@ func (l *Listener) Listen(ctx context.Context, wake func(), who auth.Principal, 
 }
 
 // Attend is like [Listener.Listen] for a live view, whose user counts as online. The session receives typing indicators if it receives
-// read receipts. If subscribe is nil, the session has no output, and only ends when the user's credential does.
+// read receipts. If subscribe is nil, the session has no output, and only closes when the user's credential expires or is revoked.
 func (l *Listener) Attend(ctx context.Context, wake func(), who auth.Principal, subscribe *wire.SubscribeRequest) *Session {
 	now := time.Now()
 	s := New(ctx, &l.cfg, &l.present, wakeFunc(wake), "", now)

@@ -28,6 +28,17 @@ func (v *viewer) expectResets(want int) {
 	})
 }
 
+// receives waits for an event that contains the text, even if its item has expired since.
+func (v *viewer) receives(text string) {
+	v.t.Helper()
+	await(v.t, func() string {
+		if !strings.Contains(observe(v, v.received.String), text) {
+			return fmt.Sprintf("%s has not received %s", v.user, text)
+		}
+		return ""
+	})
+}
+
 func TestLiveTimelineHasNamesReceiptsAndTyping(t *testing.T) {
 	t.Parallel()
 	c := start(t)
@@ -97,19 +108,65 @@ func TestLiveTimelineLosesExpiredMessages(t *testing.T) {
 	room := c.liveRoom(t, "tea")
 	c.succeed(t, "ann", "PATCH", room, `{"retention_ms":3000}`)
 	online, offline := c.view(t, "bob", room+"/live", nil), c.view(t, "ann", room+"/live", nil)
-	c.succeed(t, "ann", "POST", room+"/messages", `{"text":"soon gone"}`)
-	offline.expect("message", "soon gone", "text")
-	if m := offline.shown("message")[0]; m.number("expires") != m.number("time")+3000 {
-		t.Errorf("the message has the wrong expiry: %v", m)
+	var ack struct{ Time int64 }
+	if err := json.Unmarshal([]byte(c.succeed(t, "ann", "POST", room+"/messages", `{"text":"soon gone"}`)), &ack); err != nil {
+		t.Fatal(err)
 	}
+	offline.receives(fmt.Sprintf(`"expires":%d`, ack.Time+3000))
 	offline.goOffline()
-	online.expect("message", "soon gone", "text")
+	online.receives("soon gone")
 	online.expect("message", "", "text")
 	offline.connect()
 	offline.expect("message", "", "text")
 }
 
-// Bob has more conversations than fit on a page. Their rows change while he is online and while he is not.
+// Only the older of two messages has expired when ann resumes, so the history begins with an ordinary message.
+func TestResumedTimelineLosesExpiredMessages(t *testing.T) {
+	t.Parallel()
+	c := start(t, func(cfg *node.Config) { cfg.Storage.EraseWithin = time.Second })
+	room := c.liveRoom(t, "tea")
+	c.succeed(t, "ann", "PATCH", room, `{"retention_ms":3000}`)
+	ann := c.view(t, "ann", room+"/live", nil)
+	c.succeed(t, "bob", "POST", room+"/messages", `{"text":"older"}`)
+	ann.receives("older")
+	ann.goOffline()
+	await(t, func() string {
+		if history := c.succeed(t, "ann", "GET", room+"/timeline", ""); strings.Contains(history, "older") {
+			return "the message has not expired: " + history
+		}
+		return ""
+	})
+	c.succeed(t, "bob", "POST", room+"/messages", `{"text":"newer"}`)
+	ann.connect()
+	if shown := fmt.Sprint(ann.shown("message")); strings.Contains(shown, "older") {
+		t.Errorf("the first event has left the expired message: %s", shown)
+	}
+}
+
+// Bob reads a public channel without being a member. A moderator deletes all of cy's messages, and then bans bob.
+func TestLiveTimelineFollowsModeration(t *testing.T) {
+	t.Parallel()
+	c := start(t)
+	const room = "/v1/conversations/hall"
+	c.succeed(t, "ann", "POST", "/v1/conversations", `{"conv":"hall","kind":"channel","title":"Hall","members":[{"user":"cy","role":"writer"}]}`)
+	c.succeed(t, "ann", "PATCH", room, `{"open":true}`)
+	bob := c.view(t, "bob", room+"/live", nil)
+	for range 2 {
+		c.succeed(t, "cy", "POST", room+"/messages", `{"text":"spam"}`)
+	}
+	bob.expect("message", "spam|spam", "text")
+	c.succeed(t, "ann", "POST", room+"/erase", `{"user":"cy"}`)
+	bob.expect("message", "|true||true", "text", "deleted")
+	c.succeed(t, "ann", "PUT", room+"/bans/bob", `{}`)
+	c.succeed(t, "ann", "POST", room+"/messages", `{"text":"secret"}`)
+	bob.expectResets(2)
+	bob.connect()
+	if received := observe(bob, bob.received.String); len(bob.shown("message")) > 0 || strings.Contains(received, "secret") {
+		t.Errorf("bob still has messages after the ban: %s", received)
+	}
+}
+
+// The list has more conversations than fit on a page. Their rows change first while the viewer is online, and then during an absence.
 func TestLiveListHasWholeRows(t *testing.T) {
 	t.Parallel()
 	c := start(t)
@@ -141,7 +198,7 @@ func TestLiveListHasWholeRows(t *testing.T) {
 	bob.expectResets(1)
 }
 
-// Ann edits a message while bob is not a member. When it changes again after his return, he must not get that edit from the shared read.
+// A message is edited while the viewer is not a member. When it changes again after their return, the shared read must not reveal that edit.
 func TestLiveTimelineHidesEditsOfAnAbsence(t *testing.T) {
 	t.Parallel()
 	c := start(t)

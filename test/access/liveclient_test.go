@@ -70,7 +70,7 @@ func (v *viewer) goOffline() {
 	}
 }
 
-// connect opens the stream anew, and waits for its first event.
+// connect closes any open stream, opens another, and waits for its first event.
 func (v *viewer) connect() {
 	v.t.Helper()
 	v.goOffline()

@@ -75,7 +75,7 @@ func (c *cluster) succeed(t *testing.T, user, method, path, body string) string 
 	return answer
 }
 
-// text returns a new text, which says whether cy must never receive it.
+// text returns the content of a message or an edit. It begins with "secret" if cy must never receive it.
 func (w *liveWorld) text() string {
 	w.texts++
 	if w.cyIsMember || w.public {

@@ -14,7 +14,7 @@ export interface ReadingView {
 export declare function mentionsUser(client: Client, message: Noted): boolean;
 /**
  * Marks what a person reads in a conversation or thread, until the returned function is called. `look` returns undefined while nobody can
- * see the list. `lost` is called while the list has passed unread messages without the reader, for example because they arrived in a hidden tab.
+ * see the list. `lost` is called while the list has passed unread messages automatically, for example because they arrived in a hidden tab.
  */
 export declare function trackReading(timeline: LiveTimeline, look: () => ReadingView | undefined, lost?: () => void): () => void;
 /** Measures a scrolling element whose rows have their sequence number in `attribute`. What the page clips or covers is not visible. */

@@ -27,7 +27,7 @@ function isGrowing(client, message) {
 }
 /**
  * Marks what a person reads in a conversation or thread, until the returned function is called. `look` returns undefined while nobody can
- * see the list. `lost` is called while the list has passed unread messages without the reader, for example because they arrived in a hidden tab.
+ * see the list. `lost` is called while the list has passed unread messages automatically, for example because they arrived in a hidden tab.
  */
 export function trackReading(timeline, look, lost) {
     const { client, log, reads } = timeline;

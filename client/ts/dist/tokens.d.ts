@@ -14,7 +14,7 @@ export declare class Tokens extends Observable {
     private denied;
     private foreign;
     constructor(source: (refused: boolean) => string | Promise<string>, user: string);
-    /** Whether the application no longer has this user. That is not the case if the source is only out of order, or a token has expired. */
+    /** Whether the user has signed out of the application. An outage of the token source or an expired token does not count. */
     get signedOut(): boolean;
     /** Records whether the application denies that the user is signed in. The source's next token overrules it. */
     setDenied(denied: boolean): void;

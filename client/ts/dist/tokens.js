@@ -21,7 +21,7 @@ export class Tokens extends Observable {
         this.source = source;
         this.user = user;
     }
-    /** Whether the application no longer has this user. That is not the case if the source is only out of order, or a token has expired. */
+    /** Whether the user has signed out of the application. An outage of the token source or an expired token does not count. */
     get signedOut() {
         return this.denied || this.foreign;
     }

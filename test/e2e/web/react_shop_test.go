@@ -23,7 +23,7 @@ type tokenRoute struct {
 // renewsSoon is the life of a token that the client renews within seconds.
 const renewsSoon = 3 * time.Second
 
-// answerTokens changes the route for tokens until the test ends.
+// answerTokens sets how the token route responds, for the rest of the test.
 func (s *reactSite) answerTokens(t *testing.T, route tokenRoute) {
 	t.Helper()
 	s.route.Store(&route)
@@ -62,7 +62,7 @@ func reactTokenRoute(t *testing.T, s *reactSite, ann *person) {
 	}
 }
 
-// reactOtherTabs signs out in one tab. That ends the chat in the user's other tab, but not in that of another user.
+// reactOtherTabs signs out in one tab. That closes the chat in the user's other tab, but not in that of another user.
 func reactOtherTabs(t *testing.T, s *reactSite, ann *person) {
 	t.Helper()
 	bob := s.group(t, "tabs", "Tabs")

@@ -53,7 +53,7 @@ export function ArchiveItem({ unread, onPress }: { unread: Partial<FeedRow>; onP
 
 interface Badge {
   sign: string;
-  /** What a screen reader says. */
+  /** The label for screen readers. */
   name: string;
 }
 
