@@ -11,6 +11,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/chatnode/chatnode/bench/dataset"
 	"github.com/chatnode/chatnode/client"
@@ -110,6 +111,11 @@ func (t *Target) Tokens(user string) client.TokenSource {
 		}
 		return launch.Token(t.secret, user, ""), nil
 	}
+}
+
+// TokenAt returns a token of a user as if it had been issued at the given time. It requires the auth secret.
+func (t *Target) TokenAt(user string, issued time.Time) string {
+	return launch.TokenAt(t.secret, user, "", issued)
 }
 
 // Backend returns the configuration of a server-side client. It requires the auth secret.

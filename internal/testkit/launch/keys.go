@@ -58,9 +58,10 @@ func (k Keys) FrontendFlags(id, client string, peers ...string) []string {
 const tokenLife = 72 * time.Hour
 
 // Token signs an HS256 token for a user; scope is "" or "admin".
-func Token(secret []byte, user, scope string) string { return tokenAt(secret, user, scope, time.Now()) }
+func Token(secret []byte, user, scope string) string { return TokenAt(secret, user, scope, time.Now()) }
 
-func tokenAt(secret []byte, user, scope string, now time.Time) string {
+// TokenAt is like [Token], for a token that was issued at the given time.
+func TokenAt(secret []byte, user, scope string, now time.Time) string {
 	claims := map[string]any{"sub": user, "iat": now.Unix(), "exp": now.Add(tokenLife).Unix()}
 	if scope != "" {
 		claims["scope"] = scope

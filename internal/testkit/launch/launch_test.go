@@ -57,7 +57,7 @@ func TestParseStolen(t *testing.T) {
 }
 
 func TestToken(t *testing.T) {
-	token := tokenAt([]byte("0123456789abcdef0123456789abcdef"), "ann", "admin", time.Unix(1_760_000_000, 0))
+	token := TokenAt([]byte("0123456789abcdef0123456789abcdef"), "ann", "admin", time.Unix(1_760_000_000, 0))
 	parts := strings.Split(token, ".")
 	if len(parts) != 3 {
 		t.Fatalf("%d parts", len(parts))
