@@ -223,7 +223,7 @@ func (s *sessionWatch) handle(x *exchange) {
 		s.lost = true
 		x.loseResponse()
 	}
-	res := x.forward() //nolint:bodyclose // respond closes it
+	res := x.forward()
 	if g := peekGrant(&res.Body); g.Token != "" {
 		s.grants = append(s.grants, g)
 	}

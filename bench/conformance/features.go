@@ -88,7 +88,8 @@ func (t *trial) pollsAndButtons() {
 }
 
 func (t *trial) readPositions() {
-	first, second := t.say("Read this"), t.say("But not this")
+	first := t.say("Read this")
+	t.say("But not this")
 	t.settle()
 	t.do("read", object{"conv": t.conv, "seq": first})
 	t.awaitTrue("the list should have one unread message after the client has read all others", func() bool {
@@ -96,8 +97,10 @@ func (t *trial) readPositions() {
 	})
 	t.settle()
 
-	t.fetch(t.peer, http.MethodPost, "/v1/marks", object{"marks": []object{{"conv": t.conv, "read": second}}})
-	t.awaitTrue("the timeline lacks the other member's receipt", func() bool { return t.show(t.timeline()).Receipts[t.peer] == second })
+	t.do("send", object{"conv": t.conv, "message": object{"text": "Have you read this?"}})
+	question := t.awaitMessage(t.timeline(), "Have you read this?").Position
+	t.fetch(t.peer, http.MethodPost, "/v1/marks", object{"marks": []object{{"conv": t.conv, "read": question}}})
+	t.awaitTrue("the timeline lacks the other member's receipt", func() bool { return t.show(t.timeline()).Receipts[t.peer] == question })
 }
 
 func (t *trial) typingAndPresence() {
@@ -115,9 +118,9 @@ func (t *trial) typingAndPresence() {
 	t.awaitTrue("the timeline still shows the other member as typing", func() bool { return len(t.show(t.timeline()).Typing) == 0 })
 
 	type presence struct{ User, State string }
-	t.awaitTrue("the client does not report the other member as online", func() bool {
+	t.awaitTrue("the client does not report the other member of the command's conv as online", func() bool {
 		var answer struct{ Users []presence }
-		t.must(t.ask("presence", object{"users": []string{t.peer, t.user}}, &answer))
+		t.must(t.ask("presence", object{"conv": t.conv, "users": []string{t.peer, t.user}}, &answer))
 		return slices.Contains(answer.Users, presence{t.peer, "online"})
 	})
 }

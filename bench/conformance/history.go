@@ -140,7 +140,7 @@ func (t *trial) killedNode() {
 	t.proxy.cut()
 	t.converse()
 	t.proxy.intercept(func(x *exchange) {
-		res := x.forward() //nolint:bodyclose // respond closes it
+		res := x.forward()
 		if res.StatusCode == http.StatusBadGateway {
 			x.proxy.route(nodes[1:]...)
 		}

@@ -132,7 +132,7 @@ func (x *exchange) isSend() bool {
 func (*exchange) drop() { panic(http.ErrAbortHandler) }
 
 // relay passes the request to the node, and its response to the client.
-func (x *exchange) relay() { x.respond(x.forward()) }
+func (x *exchange) relay() { x.respond(x.forward()) } //nolint:bodyclose // respond closes it
 
 // loseResponse lets the node carry out the request, and then breaks the connection.
 func (x *exchange) loseResponse() {

@@ -35,7 +35,7 @@ func (t *trial) open(ctx context.Context, user, method, path string, body any) *
 		t.must(err)
 		r.Header.Set("Authorization", "Bearer "+t.cluster.TokenAt(user, t.began))
 		r.Header.Set("Idempotency-Key", key)
-		if res, err = t.proxy.transport.RoundTrip(r); err != nil {
+		if res, err = t.proxy.transport.RoundTrip(r); err != nil { //nolint:bodyclose // the caller closes it
 			return err
 		}
 		if res.StatusCode >= http.StatusInternalServerError {
