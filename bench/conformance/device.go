@@ -160,8 +160,9 @@ func (t *trial) passwordSession() {
 	send("Signed in")
 	t.expireToken(user, session.latest().Token)
 	send("Renewed")
-	t.restart("")
+	t.kill()
 	t.expireToken(user, session.latest().Token)
+	t.restart("")
 	send("Renewed after a restart")
 
 	t.do("sign_out", nil)
