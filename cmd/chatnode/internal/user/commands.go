@@ -22,6 +22,7 @@ func Commands(shared *cli.App) []cli.Command {
 		{New: a.chatCommand, Heading: "Chat"},
 		{New: a.sendCommand, Heading: "Chat"},
 		{New: a.tailCommand, Heading: "Chat"},
+		{New: a.mcpCommand, Heading: "Chat"},
 		{New: cli.Noun("conversation", "Create, join, search and moderate conversations", "  chatnode conversation create tea"), Heading: "Chat"},
 		{New: cli.Noun("account", "Register, sign out, and manage your account and devices", "  chatnode account whoami"), Heading: "Chat"},
 

@@ -32,11 +32,16 @@ const (
 // userTokenTTL is the lifetime of a token that a chat command signs itself. Each connection gets a new token.
 const userTokenTTL = time.Hour
 
-// clientFlags declares the connection flags and the flags that identify the chat user.
+// clientFlags declares the flags of a command that uses [app.dial].
 func clientFlags(cmd *cobra.Command) {
+	userFlags(cmd)
+	cmd.Flags().String("device", "", "device ID for this connection (default: random)")
+}
+
+// userFlags declares the connection flags and the flag that identifies the chat user.
+func userFlags(cmd *cobra.Command) {
 	cli.ConnectionFlags(cmd.Flags())
 	cmd.Flags().String("user", "", "user to act as when the command signs its own token with the auth secret (default: $CHATNODE_USER, then $USER)")
-	cmd.Flags().String("device", "", "device ID for this connection (default: random)")
 	cmd.Flags().Duration("timeout", 30*time.Second, "timeout for connecting and for each request")
 }
 
