@@ -88,7 +88,8 @@ func (t *trial) pushRegistration() {
 			t.failf("the client has not registered the subscription")
 		}
 		var stored struct{ Endpoint string }
-		if t.get(t.user, path, &stored); stored.Endpoint != endpoint {
+		t.get(t.user, path, &stored)
+		if stored.Endpoint != endpoint {
 			t.failf("the device's push endpoint is %q instead of %q", stored.Endpoint, endpoint)
 		}
 		return path
