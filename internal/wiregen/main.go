@@ -23,6 +23,8 @@ var outputs = map[string]func() ([]byte, error){
 	"client/ts/src/protocol.ts": typeScript,
 
 	"client/ts/src/permissions.ts": tsPermissions,
+
+	"client/python/src/chatnode/models.py": pythonModels,
 }
 
 func main() {
