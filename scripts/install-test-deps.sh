@@ -68,7 +68,7 @@ if ((${#missing[@]})); then
 	fi
 fi
 
-# test/e2e/clients looks for this virtual environment.
+# test/e2e/clients and test/e2e/sdks look for this virtual environment.
 venv=${XDG_CACHE_HOME:-$HOME/.cache}/chatnode/python
 if ! { try python3 -m venv "$venv" && try "$venv/bin/python" -m pip install --quiet --requirement scripts/requirements.txt; }; then
 	echo "install: cannot install the Python packages, which needs python3 in the version that .python-version names"

@@ -25,8 +25,8 @@ fault_packages=(./internal/testkit/fault/{clock,disk,faultfs,netlab}) # also in 
 vm_packages=(./test/e2e/vm) # in the extended tier
 # The tests of ./test/e2e/web that use Firefox or WebKit belong to the system tier.
 system_browser_tests='Firefox|WebKit|^TestPrivateEverywhere$'
-# This test of ./test/e2e/clients runs mypy, so it belongs to the linters.
-python_types_test='^TestPythonClientTypes$'
+# These tests of ./test/e2e/clients and ./test/e2e/sdks run mypy and ruff, so they belong to the linters.
+python_types_test='^TestPythonClientTypes$|^TestPythonLinters$'
 # This test runs six browsers, so it has a step of its own.
 attention_test='^TestAttention$'
 
@@ -211,7 +211,7 @@ short_test() {
 lint() {
 	if affected javascript; then step web-check web_check; fi
 	if affected go; then step golangci-lint env GOGC=400 scripts/lint.sh; fi
-	test_step mypy go_test -run "$python_types_test" ./test/e2e/clients
+	test_step mypy go_test -run "$python_types_test" ./test/e2e/clients ./test/e2e/sdks
 }
 
 fast() {

@@ -140,13 +140,6 @@ func repeated(t *testing.T, old release, pkg, test string) bool {
 	return !slices.ContainsFunc(declaration.FindAll(current, -1), func(d []byte) bool { return !bytes.Contains(released, bytes.TrimSpace(d)) })
 }
 
-// unchanged reports whether a file of this tree is as released.
-func unchanged(old release, path string) bool {
-	released, releasedErr := os.ReadFile(filepath.Join(old.tree, path))
-	current, err := os.ReadFile(filepath.Join("../..", path))
-	return releasedErr == nil && err == nil && bytes.Equal(released, current)
-}
-
 // The packages with the process tests of each release.
 const clientTests, nodeTests = "./test/e2e/clients", "./test/e2e/node"
 
@@ -161,7 +154,7 @@ func runsInCI(t *testing.T, old release, pkg, test string) bool {
 	case pkg == nodeTests:
 		return !repeated(t, old, pkg, test)
 	case strings.HasPrefix(test, "TestPython"):
-		return !unchanged(old, "examples/python/client.py") || !repeated(t, old, pkg, test)
+		return !repeated(t, old, pkg, test)
 	default:
 		return test == clientTestInCI
 	}

@@ -33,7 +33,7 @@ class Adapter:
             case {"do": "show", "view": name}:
                 return self.show(name)
             case {"do": "presence", "users": users}:
-                return {"users": await result(self.chat.presence(users))}
+                return {"users": await result(self.chat.presence(users, command.get("conv")))}
             case {"do": "upload", "conv": conv, "path": path, "name": name}:
                 return {"attachment": await result(self.chat.upload(conv, path, name))}
             case _:

@@ -2,7 +2,7 @@
 
 // Package clients tests that three kinds of client receive the same messages in the same order from real nodes: a web
 // page in Chromium with the browser's WebSocket, a Node.js program with the ws package, and the Go SDK. It also tests the client
-// checklist of the WebSocket reference, with the example in Python.
+// checklist of the WebSocket reference, with a client in Python.
 package clients
 
 import (

@@ -23,7 +23,8 @@ import (
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
-const pythonExample = "../../../examples/python/client.py"
+// checklistClient implements the WebSocket reference's checklist and nothing else. The SDKs do more, so they cannot show that it is sufficient.
+const checklistClient = "testdata/checklist.py"
 
 // python returns an interpreter that has the module. It prefers the virtual environment from scripts/install-test-deps.sh.
 func python(t *testing.T, module string) string {
@@ -38,7 +39,7 @@ func python(t *testing.T, module string) string {
 	return ""
 }
 
-// pythonClient is the example, running as the user ann in the conversation tea.
+// pythonClient is the checklist client, running as the user ann in the conversation tea.
 type pythonClient struct {
 	program
 	input io.Writer
@@ -47,7 +48,7 @@ type pythonClient struct {
 
 func startPython(t *testing.T, tokenCommand string, urls ...string) *pythonClient {
 	t.Helper()
-	args := append([]string{pythonExample, "--token-command", tokenCommand, "--keepalive", "2", "tea"}, urls...)
+	args := append([]string{checklistClient, "--token-command", tokenCommand, "--keepalive", "2", "tea"}, urls...)
 	p, cmd := new(pythonClient), exec.CommandContext(t.Context(), python(t, "websockets"), args...)
 	cmd.Stdout, cmd.Stderr, cmd.Env = p, p, []string{"PATH=" + os.Getenv("PATH"), "PYTHONUTF8=1"}
 	p.input = must(cmd.StdinPipe())(t)
@@ -224,7 +225,7 @@ func TestPythonClientAfterExpiryAndRestore(t *testing.T) {
 func TestPythonClientTypes(t *testing.T) {
 	t.Parallel()
 	python(t, "websockets")
-	args := []string{"-m", "mypy", "--strict", "--cache-dir", os.DevNull, pythonExample, "../../../examples/support/app.py"}
+	args := []string{"-m", "mypy", "--strict", "--cache-dir", os.DevNull, checklistClient}
 	if out, err := exec.CommandContext(t.Context(), python(t, "mypy"), args...).CombinedOutput(); err != nil {
 		t.Errorf("mypy: %v\n%s", err, out)
 	}

@@ -103,7 +103,8 @@ func TestSupportExample(t *testing.T) {
 	killShop()
 	call[bool](ann, "write", "/hours")
 	restartShop := func() (kill func()) {
-		return startShop(t, filepath.Join(dir, "examples/support"), "python3 app.py", append(env, "CHATNODE_AUTH_SECRET="+clustertest.Secret))
+		const restart = ". ../../data/python/bin/activate; python3 app.py"
+		return startShop(t, filepath.Join(dir, "examples/support"), restart, append(env, "CHATNODE_AUTH_SECRET="+clustertest.Secret))
 	}
 	killShop = restartShop()
 	call[string](ann, "says", ".msg:has(.choices)", "tracking link by email.")

@@ -79,6 +79,7 @@ class Inbox:
                         del behind[conv]
                     elif not error.retryable:
                         raise
+                    await asyncio.sleep(min(error.retry_after, _READ_PATIENCE_SECONDS))
                     continue
                 for entry, message in deliveries:
                     if message:

@@ -1,0 +1,114 @@
+import stat
+import time
+from pathlib import Path
+
+import pytest
+from conftest import URL, backend, group, set_role, texts
+
+from chatnode import ChatClient, ChatError, FileStore, MemoryStore, RejectedError, SignedOutError, Store, _outbox
+from chatnode.models import NewMessage
+
+
+def leave_unsent(offline: str, user: ChatClient, store: Store, conv: str, *messages: str) -> None:
+    client = ChatClient(offline, "token", user=user.user, store=store)
+    for text in messages:
+        client.send(conv, text)
+    client.close(timeout=0)
+
+
+def test_file_store(tmp_path: Path) -> None:
+    keys = ["ann/a", "Ann/a", "ann/../%_\\", "ann/" + "x" * 500]
+    for key in keys:
+        FileStore(tmp_path / "new").write(key, f"value of {key}\r\n🍵")
+    store = FileStore(tmp_path / "new")
+    assert [store.read(key) for key in keys] == [f"value of {key}\r\n🍵" for key in keys]
+    assert sorted(store.keys("ann/")) == sorted(set(keys) - {"Ann/a"})
+    assert len(store.keys("")) == len(keys)
+    store.delete("Ann/a")
+    store.delete("missing")
+    [file] = (tmp_path / "new").iterdir()
+    assert b"value of Ann" not in file.read_bytes()
+    assert stat.S_IMODE(file.stat().st_mode) == 0o600
+
+
+def test_leaving_the_client_sends_its_messages_once(ann: ChatClient, conv: str) -> None:
+    for _ in range(2):
+        with backend.as_user(str(ann.user)) as script:
+            script.send(conv, "built", key="build 7")
+    assert texts(conv) == ["built"]
+
+
+def test_an_unreadable_message_is_kept(ann: ChatClient, conv: str, offline: str, caplog: pytest.LogCaptureFixture) -> None:
+    store = MemoryStore()
+    leave_unsent(offline, ann, store, conv, "damaged", "intact")
+    damaged = min(store.keys(f"{ann.user}/outbox/"))
+    store.write(damaged, "{")
+    with backend.as_user(str(ann.user), store=store) as restarted:
+        restarted.send(conv, "new")
+    assert texts(conv) == ["intact", "new"]
+    assert store.read(damaged) == "{"
+    assert "unreadable" in caplog.text
+
+
+def test_an_old_message_waits_for_a_decision(ann: ChatClient, conv: str, offline: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    store, week_ago = MemoryStore(), time.time() - 7 * 24 * 3600
+    with monkeypatch.context() as patch:
+        patch.setattr(time, "time", lambda: week_ago)
+        leave_unsent(offline, ann, store, conv, "retried", "discarded")
+    with backend.as_user(str(ann.user), store=store) as restarted:
+        restarted.send(conv, "new").ack()
+        retried, discarded = restarted.unsent()
+        assert retried.error
+        assert retried.error.code == "expired"
+        restarted.discard(discarded.id)
+        assert restarted.retry(retried.id).id != retried.id
+    assert texts(conv) == ["new", "retried"]
+    assert store.keys(f"{ann.user}/outbox/") == []
+
+
+def test_slow_mode_blocks_only_its_conversation(ann: ChatClient, bob: ChatClient, conv: str) -> None:
+    ann.request("PATCH", t"/v1/conversations/{conv}", {"slow_ms": 3_600_000})
+    bob.send(conv, "first").ack()
+    waiting = bob.send(conv, "second")
+    bob.send(group(ann, bob), "elsewhere").ack()
+    assert [unsent.id for unsent in bob.unsent()] == [waiting.id]
+    with pytest.raises(TimeoutError):
+        waiting.ack(timeout=0)
+    bob.close(timeout=0)
+    with pytest.raises(ChatError, match="closed"):
+        waiting.ack()
+
+
+def test_a_rejection_reaches_the_sender(ann: ChatClient, bob: ChatClient, conv: str) -> None:
+    set_role(ann, conv, bob, "reader")
+    with pytest.raises(RejectedError) as caught:
+        bob.send(conv, "hello").ack()
+    assert (caught.value.status, caught.value.code) == (403, "forbidden")
+
+
+def test_a_wrong_key_keeps_the_message(ann: ChatClient, conv: str) -> None:
+    store = MemoryStore()
+    with ChatClient(URL, "wrong", user=ann.user, store=store) as client, pytest.raises(SignedOutError, match="API key"):
+        client.send(conv, "hello").ack()
+    backend.as_user(str(ann.user), store=store).close()
+    assert texts(conv) == ["hello"]
+
+
+def test_send_fails_if_the_message_is_not_stored(conv: str, offline: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    class FullStore(MemoryStore):
+        def write(self, key: str, value: str) -> None:
+            if "too much" in value:
+                raise OSError("disk full")
+
+    monkeypatch.setattr(_outbox, "MESSAGES_MAX", 1)
+    client = ChatClient(offline, "token", user="ann", store=FullStore())
+    with pytest.raises(OSError, match="disk full"):
+        client.send(conv, "too much")
+    for message in (NewMessage(text="\ud800"), NewMessage(data={"n": float("nan")}), NewMessage(data={"o": object()}), NewMessage(mentions="bob")):
+        with pytest.raises(ChatError, match="invalid"):
+            client.send(conv, message)
+    assert client.unsent() == []
+    client.send(conv, "fits")
+    with pytest.raises(ChatError, match="limit of 1 "):
+        client.send(conv, "one too many")
+    client.close(timeout=0)

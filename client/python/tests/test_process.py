@@ -1,0 +1,59 @@
+"""How the synchronous classes behave in a process of their own."""
+
+import signal
+import subprocess
+import sys
+
+PRELUDE = """
+import os, sys, threading, chatnode
+backend = chatnode.Backend(os.environ["CHATNODE_URL"], secret=os.environ["CHATNODE_AUTH_SECRET"])
+"""
+
+
+def python(program: str) -> subprocess.Popen[str]:
+    return subprocess.Popen([sys.executable, "-c", PRELUDE + program], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
+
+
+def test_ctrl_c_ends_a_bot() -> None:
+    program = """
+import signal
+signal.signal(signal.SIGINT, signal.default_int_handler)  # a test runner in the background passes on that it ignores the signal
+def token():
+    print("waiting", flush=True)
+    threading.Event().wait()
+with chatnode.ChatClient(os.environ["CHATNODE_URL"], token, user="bot") as chat:
+    list(chat.messages())
+"""
+    with python(program) as bot:
+        assert bot.stdout
+        assert bot.stdout.readline() == "waiting\n"
+        bot.send_signal(signal.SIGINT)
+        assert bot.communicate()[1].endswith("\nKeyboardInterrupt\n")
+
+
+def test_an_open_client_does_not_delay_the_exit() -> None:
+    program = """
+chat = chatnode.ChatClient(os.environ["CHATNODE_URL"], threading.Event().wait, user="bot")
+chat.conversations()
+chat.send("tea", "hello")
+"""
+    with python(program) as script:
+        assert script.communicate()[1] == "the outbox has stopped with 1 unsent messages: canceled: the client is closed\n"
+
+
+def test_a_backend_survives_a_fork() -> None:
+    program = """
+chat = backend.as_app()
+backend.request("GET", "/v1/me")
+if os.fork() == 0:
+    print(backend.request("GET", "/v1/me")["user"])
+    try:
+        chat.unsent()
+    except chatnode.ChatError as error:
+        print(error.code)
+    sys.exit()
+os.wait()
+print(backend.request("GET", "/v1/me")["user"])
+"""
+    with python(program) as server:
+        assert server.communicate()[0].split() == ["app", "invalid", "app"]
