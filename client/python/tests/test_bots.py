@@ -4,6 +4,7 @@ import itertools
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor, wait
 
+import msgspec
 import pytest
 from conftest import URL, backend, fresh, group, set_role, texts, until
 
@@ -48,15 +49,16 @@ def test_a_bot_misses_nothing_across_a_restart_and_a_burst(ann: ChatClient) -> N
 
 def test_a_bot_gets_only_what_was_written_since_it_joined(ann: ChatClient, bob: ChatClient) -> None:
     bot, conv = Bot(bob, ann), group(ann)
-    for attempt in ("first", "second"):
+    for attempt in ("first", "second", "third"):
         ann.send(conv, "an old command").ack()
         set_role(ann, conv, bob, "writer")
         ann.send(conv, attempt).ack()
         bob.send(conv, "its own greeting moves its read position").ack()
         assert bot.receive(1) == [attempt]
         set_role(ann, conv, bob, "none")
-        ann.send(bot.lobby, "still there?").ack()
-        assert bot.receive(1) == ["still there?"]
+        if attempt == "first":  # the bot notices this removal, but the next one only after it has been added again
+            ann.send(bot.lobby, "still there?").ack()
+            assert bot.receive(1) == ["still there?"]
 
 
 def test_a_bot_gets_clicks_and_finished_answers_but_no_edits(ann: ChatClient, bob: ChatClient, conv: str) -> None:
@@ -77,7 +79,8 @@ def test_a_bot_gets_clicks_and_finished_answers_but_no_edits(ann: ChatClient, bo
 
 def test_a_stream_combines_its_writes(ann: ChatClient, bob: ChatClient, conv: str) -> None:
     ann.send(conv, "first")
-    with bob.timeline(conv) as view, ann.stream(conv, NewMessage(buttons=[Button(label="More", value="more")])) as answer:
+    fields = NewMessage(content_type="text/markdown", data={"model": 7}, mentions=[str(bob.user)], buttons=[Button(label="More", value="more")])
+    with bob.timeline(conv) as view, ann.stream(conv, fields) as answer:
         answer.write("start")
         until(view, lambda state: any(isinstance(item, Message) and item.more for item in state.items))
         for _ in range(500):
@@ -85,7 +88,8 @@ def test_a_stream_combines_its_writes(ann: ChatClient, bob: ChatClient, conv: st
     page = backend.request("GET", t"/v1/conversations/{conv}/entries", query={"current": True})
     assert texts(conv) == ["first", "start" + "." * 500]
     assert page["head"] < 50
-    assert page["messages"][1].keys() & {"buttons", "more", "edited"} == {"buttons"}
+    assert page["messages"][1].items() >= msgspec.json.decode(msgspec.json.encode(fields)).items()
+    assert not page["messages"][1].keys() & {"more", "edited"}
 
 
 @pytest.mark.parametrize("key", [None, "question"])

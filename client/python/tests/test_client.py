@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 from conftest import URL, Serve, backend, fresh, set_role, until
 
-from chatnode import AsyncChatClient, ChatClient, ChatError, MemoryStore, RejectedError, SignedOutError
+from chatnode import AsyncBackend, AsyncChatClient, ChatClient, ChatError, MemoryStore, RejectedError, SignedOutError
 from chatnode.models import Attachment, Message, NewMessage, NewPoll, PushSubscription
 
 PASSWORD = "correct horse"
@@ -51,6 +51,23 @@ def test_a_portal_is_skipped(ann: ChatClient, conv: str, serve: Serve, status: i
     with ChatClient([serve(portal), URL + "/v1/"], backend.token(str(ann.user))) as client:
         assert client.send(conv, "hello").ack().seq == 2
     assert redirected == []
+
+
+def test_cancellation_closes_the_connection(serve: Serve) -> None:
+    events = queue.Queue[bytes]()
+
+    def silent(request: BaseHTTPRequestHandler) -> None:
+        events.put(b"connected")
+        events.put(request.rfile.read())  # returns when the client closes the connection
+
+    async def main() -> None:
+        async with AsyncBackend(serve(silent), token="token") as client:
+            call = asyncio.create_task(client.request("GET", "/v1/me"))
+            await asyncio.to_thread(events.get)
+            call.cancel()
+            assert await asyncio.to_thread(events.get) == b""
+
+    asyncio.run(main())
 
 
 def test_files(ann: ChatClient, bob: ChatClient, conv: str, tmp_path: Path) -> None:

@@ -29,6 +29,7 @@ class _Position(Struct):
     cluster: str
     seq: int
     time: int
+    is_member: bool = True  # a user who is added again may be able to read what was written in their absence
 
 
 class _Feed(Struct):
@@ -51,6 +52,10 @@ class _Metadata(Struct):
     streamed: bool = False
 
 
+type _Step = tuple[CurrentMessage | None, _Position]
+"""A message to deliver, and the position to store afterwards."""
+
+
 class Inbox:
     def __init__(self, credentials: Credentials, store: Store) -> None:
         self._credentials, self._store = credentials, store
@@ -65,13 +70,13 @@ class Inbox:
             for row in await self._changed_rows(wait=not behind):
                 if not _is_readable(row):
                     behind.pop(row.conv, None)
-                    self._store.delete(_key(row.conv))
+                    if row.deleted:
+                        self._store.delete(_key(row.conv))
                 elif not self._is_current(row):
                     behind[row.conv] = None
             for conv in list(behind):  # one page each, so that a flood delays the others only a little
                 try:
-                    page = await self._next_page(conv)
-                    deliveries = [(entry, await self._completed_by(conv, entry, page)) for entry in page.entries]
+                    steps, more = await self._next_steps(conv)
                 except ChatError as error:
                     self._credentials.check()
                     log.warning("cannot read the conversation %s: %s", conv, error)
@@ -81,14 +86,12 @@ class Inbox:
                         raise
                     await asyncio.sleep(min(error.retry_after, _READ_PATIENCE_SECONDS))
                     continue
-                for entry, message in deliveries:
+                for message, position in steps:
                     if message:
                         yield message
                         self._credentials.check()  # signing out has deleted the positions
-                        self._save(conv, _Position(page.cluster, entry.seq, entry.time))
-                if deliveries and not deliveries[-1][1]:
-                    self._save(conv, _Position(page.cluster, page.entries[-1].seq, page.entries[-1].time))
-                if not page.more:
+                    self._save(conv, position)
+                if not more:
                     del behind[conv]
 
     async def _start(self) -> None:
@@ -125,24 +128,32 @@ class Inbox:
             self._token = first.token
         return [row for page in pages for row in page.rows]
 
-    async def _next_page(self, conv: str) -> _Page:
+    async def _next_steps(self, conv: str) -> tuple[list[_Step], bool]:
+        """Reads one page, and reports whether there are more. The last step has no message, and leads to the end of the page."""
         position = self._position(conv) or await self._joined(conv)
         page = await self._read(conv, {"after": position.seq, "current": True})
-        if page.cluster == position.cluster:
-            return page
-        page = await self._read(conv, {"time": position.time + 1, "current": True})
-        page.entries = [entry for entry in page.entries if entry.time > position.time]
-        if not page.entries:
-            self._save(conv, structs.replace(position, cluster=page.cluster, seq=page.head))
-        page.more = bool(page.entries)
-        return page
+        if page.cluster != position.cluster:
+            return [(None, await self._restored(conv, position))], True
+        steps: list[_Step] = []
+        for entry in page.entries:
+            is_member = not self._changes_user(entry, "member_removed") and (position.is_member or self._changes_user(entry, "member_added"))
+            position = _Position(page.cluster, entry.seq, entry.time, is_member)
+            if is_member and (message := await self._completed_by(conv, entry, page)):
+                steps.append((message, position))
+        return [*steps, (None, position)], page.more
+
+    async def _restored(self, conv: str, lost: _Position) -> _Position:
+        """Finds a position in a restored cluster by its time."""
+        page = await self._read(conv, {"time": lost.time + 1})
+        seq = next((entry.seq - 1 for entry in page.entries if entry.time > lost.time), page.head)
+        return _Position(page.cluster, seq, lost.time)
 
     async def _joined(self, conv: str) -> _Position:
         """Finds where the user joined, because the conversation may also show them its earlier history."""
         page = await self._read(conv, {})
         while True:
             for entry in reversed(page.entries):
-                if entry.type in ("created", "member_added") and any(change.user == self._credentials.user for change in entry.changes):
+                if self._changes_user(entry, "member_added"):
                     return _Position(page.cluster, entry.seq, entry.time)
             if not (page.more and page.entries):
                 return _Position(page.cluster, 0, 0)
@@ -167,6 +178,9 @@ class Inbox:
 
         call = Call("GET", t"/v1/conversations/{conv}/entries", query={"limit": _PAGE_SIZE, **query}, patience=_READ_PATIENCE_SECONDS)
         return await self._credentials.send(call, read)
+
+    def _changes_user(self, entry: Entry, type: str) -> bool:
+        return entry.type == type and any(change.user == self._credentials.user for change in entry.changes)
 
     def _is_current(self, row: ConversationRow) -> bool:
         position = self._position(row.conv)
