@@ -166,7 +166,9 @@ func TestPythonExamples(t *testing.T) {
 		return p
 	}
 	write := func(conv, text string) { cli("send", conv, text, "--user", "ann") }
-	count := func(conv, text string) int { return strings.Count(cli("tail", conv, "--from", "1", "--user", "ann"), text) }
+	count := func(conv, text string) int {
+		return strings.Count(cli("tail", conv, "--from", "1", "--user", "ann"), text)
+	}
 	for _, conv := range []string{"lobby", "ops"} {
 		cli("conversation", "create", conv, "--member", "pingbot", "--user", "ann")
 	}
