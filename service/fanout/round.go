@@ -12,6 +12,7 @@ import (
 // previous round, because a delivery to a session costs one write regardless of how many entries it contains.
 const (
 	roundsFrom = 50          // minimum number of watchers for delivery in rounds
+	crowdFrom  = 1000        // minimum number of watchers for a larger entry buffer
 	roundMax   = time.Second // maximum duration of a round, from its start until the next may start
 	tailFactor = 8           // factor by which the entry buffer may grow to hold the last two rounds
 )
@@ -184,6 +185,15 @@ func (t *topic) filling(a *audience) bool {
 
 // delivered reports whether the oldest buffered entry is no longer needed by any delivery round. The caller must hold t.mu.
 func (t *topic) delivered() bool { return t.base < t.audiences[0].before }
+
+// keptFactor returns how much the buffer of recent entries may exceed its normal size with entries that have had their round. In a burst,
+// part of a crowd falls several rounds behind, and thousands of reads from storage would delay it further. The caller must hold t.mu.
+func (t *topic) keptFactor() int {
+	if len(t.audiences[0].watchers) >= crowdFrom {
+		return tailFactor / 2 // any more would count as filling
+	}
+	return 1
+}
 
 // over reports whether the buffer of recent entries is larger than its normal size limit multiplied by `factor`. The caller must hold t.mu.
 func (t *topic) over(factor int) bool {

@@ -156,7 +156,7 @@ func (t *topic) push(e *chat.Entry) {
 	t.tail = append(t.tail, entry)
 	t.bytes += len(json)
 	t.last = e.Seq
-	for t.over(tailFactor) || t.over(1) && t.delivered() {
+	for t.over(tailFactor) || t.over(t.keptFactor()) && t.delivered() {
 		n := len(t.tail[0].json)
 		t.bytes -= n
 		t.dropped += n
