@@ -2,9 +2,7 @@ package liveview
 
 import (
 	"encoding/json"
-	"hash/fnv"
 	"strconv"
-	"strings"
 
 	"github.com/chatnode/chatnode/wire"
 )
@@ -54,27 +52,4 @@ type header struct {
 func encode(item any) []byte {
 	b, _ := json.Marshal(item) // items consist of plain values, and of JSON that the state machine has validated
 	return b
-}
-
-// scope identifies what a cursor is valid for.
-type scope string
-
-// scopeOf returns the scope of a cluster ID, a user and the parameters of a view.
-func scopeOf(parts ...string) scope {
-	h := fnv.New64a()
-	_, _ = h.Write([]byte(strings.Join(parts, " "))) // never fails
-	return scope(strconv.FormatUint(h.Sum64(), 36))
-}
-
-// cursor returns a cursor with two values, whose meaning depends on the view.
-func (s scope) cursor(number uint64, rest string) string {
-	return string(s) + "." + strconv.FormatUint(number, 10) + "." + rest
-}
-
-// parse is the inverse of [scope.cursor]. It fails for any other scope.
-func (s scope) parse(cursor string) (number uint64, rest string, ok bool) {
-	values, inScope := strings.CutPrefix(cursor, string(s)+".")
-	first, rest, _ := strings.Cut(values, ".")
-	number, err := strconv.ParseUint(first, 10, 64)
-	return number, rest, inScope && err == nil
 }

@@ -2,6 +2,7 @@ package liveview
 
 import (
 	"context"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -12,14 +13,19 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// listCursorLife is the longest absence after which a list resumes. The rows that report deleted conversations are not kept forever.
-const listCursorLife = time.Hour
+const (
+	// listCursorLife is the longest absence after which a list resumes. The rows that report deleted conversations are not kept forever.
+	listCursorLife = time.Hour
+
+	reviewWait  = time.Second // short, because updates wait meanwhile
+	reviewRetry = 30 * time.Second
+)
 
 // list is the view of a user's conversation list.
 type list struct {
 	s       *Service
 	who     auth.Principal
-	scope   scope
+	cursors cursors
 	wake    func()
 	session Session
 	live    *convlist.Live
@@ -27,11 +33,17 @@ type list struct {
 
 	read   atomic.Pointer[func()] // the next read of live, which Next runs
 	update *wire.Feed             // the result of that read, if it has one
+	token  string                 // the sync token of what has been sent
+
+	names    names
+	reviewAt time.Time // when [list.review] is due, in cluster time; zero for never
+	ticked   bool      // since the last call of Next, so the periodic checks are due
 }
 
 // OpenList opens the view of a user's conversation list, and returns its first event. The context limits only this call.
 func (s *Service) OpenList(ctx context.Context, req Request) (View, Event, error) {
-	l := &list{s: s, who: req.Who, wake: req.Wake, scope: scopeOf(router.ClusterOf(s.deps.Backend), string(req.Who.User))}
+	l := &list{s: s, who: req.Who, wake: req.Wake, cursors: cursorsFor(s.deps.Backend.Clock(), router.ClusterOf(s.deps.Backend), string(req.Who.User))}
+	l.names = s.namesFor(&l.who)
 	var life context.Context
 	life, l.cancel = context.WithCancel(context.Background())
 	l.session = s.deps.Attend(life, req.Wake, req.Who, nil)
@@ -48,15 +60,17 @@ func (s *Service) OpenList(ctx context.Context, req Request) (View, Event, error
 
 // tokenOf returns the sync token in a cursor, or "" if the list cannot resume from it.
 func (l *list) tokenOf(cursor string) string {
-	issued, token, ok := l.scope.parse(cursor)
-	if !ok || l.s.deps.Backend.Clock().Now().Sub(time.Unix(int64(issued), 0)) > listCursorLife {
+	issued, token, ok := l.cursors.adopt(cursor)
+	if !ok || l.now().Sub(time.Unix(int64(issued), 0)) > listCursorLife {
 		return ""
 	}
 	return token
 }
 
-func (l *list) cursor(token string) string {
-	return l.scope.cursor(uint64(l.s.deps.Backend.Clock().Now().Unix()), token)
+func (l *list) now() time.Time { return l.s.deps.Backend.Clock().Now() }
+
+func (l *list) cursor() string {
+	return l.cursors.issue(uint64(l.now().Unix()), l.token)
 }
 
 // start subscribes to the list, replacing any earlier subscription. It returns the changes since a sync token, or a reset if there is no token
@@ -76,13 +90,58 @@ func (l *list) start(ctx context.Context, token string) (Event, error) {
 	if token != "" && rep.Feed.Before != "" {
 		return l.start(ctx, "")
 	}
-	e, err := l.s.pageOfRows(ctx, &l.who, rep.Feed)
+	rows, floor, err := l.s.pageOfRows(ctx, &l.who, rep.Feed)
 	if err != nil {
 		return Event{}, err
 	}
-	e.Reset, e.Cursor = token == "", l.cursor(rep.Feed.Token)
-	l.live.Follow(req, rep.Feed.Token)
+	e := Event{Reset: token == "", Floor: floor}
+	if e.Reset {
+		l.cursors.noteReset()
+		l.names.sent = nil
+	}
+	l.add(ctx, &e, rows, nameAgeInRequest)
+	if !e.Reset {
+		l.review(ctx, &e)
+	}
+	l.token = rep.Feed.Token
+	e.Cursor = l.cursor()
+	l.live.Follow(req, l.token)
 	return e, nil
+}
+
+// add adds rows to an event, with the users whom they name.
+func (l *list) add(ctx context.Context, e *Event, rows []wire.FeedRow, nameAge time.Duration) {
+	addRows(e, l.who.User, rows)
+	l.names.add(ctx, e, usersOfRows(l.who.User, rows), nameAge)
+	l.planReview(rows)
+}
+
+// planReview makes a review due when the first of the rows' last messages expires.
+func (l *list) planReview(rows []wire.FeedRow) {
+	for i := range rows {
+		last := rows[i].Last
+		if last == nil || last.ExpiresMS == 0 {
+			continue
+		}
+		if at := time.UnixMilli(last.ExpiresMS); l.reviewAt.IsZero() || at.Before(l.reviewAt) {
+			l.reviewAt = at
+		}
+	}
+}
+
+// review adds to an event what can change on the first page without an update: the names, and the rows whose last message may have expired.
+func (l *list) review(ctx context.Context, e *Event) {
+	brief, cancel := context.WithTimeout(ctx, l.s.deps.Backend.RoundTrip().Timeout(reviewWait))
+	defer cancel()
+	f, err := l.s.fetchRows(brief, &l.who, "")
+	if err != nil { // one unavailable Raft group must not stop the updates from the others
+		l.reviewAt = l.now().Add(reviewRetry)
+		return
+	}
+	l.reviewAt = time.Time{}
+	l.planReview(f.Rows)
+	l.names.add(ctx, e, usersOfRows(l.who.User, f.Rows), nameAgeInRequest)
+	addRows(e, l.who.User, slices.DeleteFunc(f.Rows, func(row wire.FeedRow) bool { return row.Last != nil }))
 }
 
 // Schedule implements [convlist.Client].
@@ -103,17 +162,26 @@ func (l *list) Next(ctx context.Context) (e Event, ended bool) {
 	if read := l.read.Swap(nil); read != nil {
 		(*read)()
 	}
-	update := l.update
-	l.update = nil
-	switch {
-	case update == nil:
-		return Event{}, false
-	case update.Before != "": // the changes do not fit in one update
+	update, ticked := l.update, l.ticked
+	l.update, l.ticked = nil, false
+	overflows := update != nil && update.Before != "" // the changes do not fit in one update
+	if overflows || ticked && l.cursors.resetDue() {
 		e, err := l.start(ctx, "")
 		return e, err != nil
 	}
-	e.Cursor = l.cursor(update.Token)
-	l.s.addRows(ctx, &l.who, update.Rows, &e)
+	if update != nil {
+		l.token = update.Token
+		l.add(ctx, &e, update.Rows, nameAgeInUpdate)
+	}
+	if ticked {
+		l.names.recheck(ctx, &e)
+		if !l.reviewAt.IsZero() && l.now().After(l.reviewAt) {
+			l.review(ctx, &e)
+		}
+	}
+	if !e.Empty() {
+		e.Cursor = l.cursor()
+	}
 	return e, false
 }
 
@@ -121,6 +189,7 @@ func (l *list) Next(ctx context.Context) (e Event, ended bool) {
 func (l *list) Tick(now time.Time) {
 	l.session.Heard(mono.Of(now))
 	l.session.Tick(now)
+	l.ticked = true
 }
 
 // Close implements [View].

@@ -2,10 +2,10 @@ package liveview
 
 import (
 	"context"
+	"maps"
 	"strings"
 	"time"
 
-	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/service/fanout"
 	"github.com/chatnode/chatnode/service/queries"
@@ -22,7 +22,7 @@ type news struct {
 	changes  []entryChange
 	resets   bool // the frame changes what the viewer may see, or when messages expire
 
-	people   [][]byte // the items of the users whom the arrivals name
+	people   profiles // of the users whom the arrivals name
 	receipts [][]byte
 	departed []string // the keys of the removed members' receipts
 	typists  []chat.UserID
@@ -45,7 +45,7 @@ type entryChange struct {
 }
 
 func (s *Service) decode(ctx context.Context, key roomKey, text string) (*news, error) {
-	n := &news{text: text}
+	n := &news{text: text, people: make(profiles)}
 	for d := wire.NewDecoder(text); d.Next(); {
 		var r wire.Reply
 		if err := d.Reply(&r); err != nil {
@@ -84,13 +84,17 @@ func (s *Service) addEntries(ctx context.Context, n *news, key roomKey, entries 
 			shown, users = append(shown, e), append(users, usersOf(e)...)
 		}
 	}
-	people := s.people.find(ctx, new(auth.Principal), users) // even a guest may see who writes or joins in their presence
-	n.people = append(n.people, people.items()...)
+	n.changes = withoutRepeats(n.changes)
+	maxAge := nameAgeInUpdate
+	if len(n.departed) > 0 { // a member may have left because they were erased
+		maxAge = 0
+	}
+	maps.Copy(n.people, s.people.find(ctx, anyMember, users, maxAge)) // even a guest may see who writes or joins in their presence
 	for _, e := range shown {
 		p := post{entry: e, version: e.Seq}
 		if e.Type == chat.Message {
 			p.current = queries.CurrentOf(e, &p.note)
-			p.current.Bot = p.current.Bot || people[e.Sender].Bot
+			p.current.Bot = p.current.Bot || n.people[e.Sender].Bot
 		}
 		n.arrivals = append(n.arrivals, arrival{e.Sender, e.Thread(), e.ThreadOnly, p.render(nil, key.retentionMS)})
 	}
@@ -108,6 +112,23 @@ func appendChanges(list []entryChange, e *chat.Entry) []entryChange {
 		return append(list, entryChange{e.Target, e.Seq, e.Type == chat.Redact})
 	}
 	return list
+}
+
+// withoutRepeats keeps only the first and the last of the changes that have the same effect, so that a burst costs each viewer little.
+func withoutRepeats(changes []entryChange) (kept []entryChange) {
+	effect := func(c entryChange) entryChange { return entryChange{message: c.message, deletes: c.deletes} }
+	last := make(map[entryChange]int)
+	for i, c := range changes {
+		last[effect(c)] = i
+	}
+	seen := make(map[entryChange]bool)
+	for i, c := range changes {
+		if !seen[effect(c)] || last[effect(c)] == i {
+			kept = append(kept, c)
+		}
+		seen[effect(c)] = true
+	}
+	return kept
 }
 
 // appendDeparted appends the receipt keys of the members whom an entry removes.

@@ -18,8 +18,9 @@ func (s *Service) OpenTimeline(ctx context.Context, req Request, target Target) 
 	thread := strconv.FormatUint(uint64(target.Thread), 10)
 	t := &timeline{
 		Target: target, s: s, who: req.Who, wake: req.Wake,
-		scope: scopeOf(router.ClusterOf(s.deps.Backend), string(req.Who.User), string(target.Conv), thread),
+		cursors: cursorsFor(s.deps.Backend.Clock(), router.ClusterOf(s.deps.Backend), string(req.Who.User), string(target.Conv), thread),
 	}
+	t.names = s.namesFor(&t.who)
 	var e Event
 	err := t.open(ctx, req.Cursor, &e)
 	if err == nil {
@@ -50,7 +51,7 @@ func (t *timeline) open(ctx context.Context, cursor string, e *Event) error {
 	if err := t.enterRoom(ctx); err != nil {
 		return err
 	}
-	opening, err := t.room.newsOf(frame)
+	opening, err := t.room.newsOf([]byte(frame))
 	if err != nil {
 		return err
 	}
@@ -154,8 +155,11 @@ func (t *timeline) reset(ctx context.Context, e *Event) (err error) {
 	if err := t.setAccess(&p.Page); err != nil {
 		return err
 	}
-	*e = Event{Reset: true, Floor: p.floor(), Put: t.s.itemsOf(ctx, &t.who, p.posts, t.room.retentionMS)}
-	t.stale = nil
+	*e = Event{Reset: true, Floor: p.floor()}
+	t.cursors.noteReset()
+	t.stale, t.names.sent = nil, nil
+	users := addPosts(e, p.posts, t.room.retentionMS)
+	t.names.add(ctx, e, users, nameAgeInRequest)
 	return nil
 }
 

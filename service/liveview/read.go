@@ -76,7 +76,7 @@ func (s *Service) readPage(ctx context.Context, q reads.MessagesQuery) (*page, e
 	for i := range p.posts {
 		users[i] = p.posts[i].entry.Sender
 	}
-	senders := s.people.find(ctx, new(auth.Principal), users)
+	senders := s.people.find(ctx, anyMember, users, nameAgeInUpdate)
 	for i := range p.posts {
 		p.posts[i].current = currents[i]
 		p.posts[i].current.Bot = currents[i].Bot || senders[users[i]].Bot
@@ -84,17 +84,13 @@ func (s *Service) readPage(ctx context.Context, q reads.MessagesQuery) (*page, e
 	return p, nil
 }
 
-// itemsOf renders the posts that a viewer has read, and the users whom they name.
-func (s *Service) itemsOf(ctx context.Context, who *auth.Principal, posts []post, retentionMS int64) [][]byte {
-	var users []chat.UserID
+// addPosts adds the posts that a viewer has read to an event, and returns the users whom they name.
+func addPosts(e *Event, posts []post, retentionMS int64) (users []chat.UserID) {
 	for i := range posts {
+		e.Put = append(e.Put, posts[i].render(posts[i].note.OwnReactions(), retentionMS))
 		users = append(users, usersOf(posts[i].entry)...)
 	}
-	items := s.people.find(ctx, who, users).items()
-	for i := range posts {
-		items = append(items, posts[i].render(posts[i].note.OwnReactions(), retentionMS))
-	}
-	return items
+	return users
 }
 
 // Older returns the page of a timeline or thread that precedes a floor.
@@ -108,7 +104,10 @@ func (s *Service) Older(ctx context.Context, who *auth.Principal, t Target, floo
 	if err != nil {
 		return Event{}, err
 	}
-	return Event{Floor: p.floor(), Put: s.itemsOf(ctx, who, p.posts, info.RetentionMS)}, nil
+	e := Event{Floor: p.floor()}
+	users := addPosts(&e, p.posts, info.RetentionMS)
+	e.Put = s.people.find(ctx, who, users, nameAgeInRequest).appendItems(e.Put)
+	return e, nil
 }
 
 // snapshot is the state of a message that has changed. It is immutable.

@@ -34,17 +34,31 @@ func (t *timeline) resume(ctx context.Context, cursor string, head chat.Seq, e *
 	if err != nil || !complete {
 		return false, err
 	}
-	e.Put = t.s.itemsOf(ctx, &t.who, posts, t.room.retentionMS)
+	known, err := t.latestUsers(ctx)
+	if err != nil {
+		return false, err
+	}
+	users := addPosts(e, posts, t.room.retentionMS)
+	t.names.add(ctx, e, append(users, known...), nameAgeInRequest)
 	for i := range missed.Entries {
 		e.Drop = appendDeparted(e.Drop, &missed.Entries[i])
 	}
-	t.first, t.expiryDue = first, t.room.retentionMS > 0
+	t.first = first
 	return true, t.expire(e)
+}
+
+// latestUsers returns the users on the latest page, whose names may have changed during an absence.
+func (t *timeline) latestUsers(ctx context.Context) (users []chat.UserID, err error) {
+	latest, err := router.Ask(ctx, t.s.deps.Backend, t.query(t.reader(), reads.Latest, 0, pagePosts))
+	for i := range latest.Entries {
+		users = append(users, usersOf(&latest.Entries[i])...)
+	}
+	return users, err
 }
 
 // parseCursor is the inverse of [timeline.cursor].
 func (t *timeline) parseCursor(cursor string) (first, sent chat.Seq, ok bool) {
-	number, rest, ok := t.scope.parse(cursor)
+	number, rest, ok := t.cursors.adopt(cursor)
 	position, err := strconv.ParseUint(rest, 10, 64)
 	return chat.Seq(number), chat.Seq(position), ok && err == nil
 }

@@ -17,8 +17,11 @@ import (
 )
 
 const (
-	framesCached = 8               // as many as package fanout shares
-	expiryEvery  = 4 * time.Second // between two checks whether retention has removed messages
+	// A room keeps a decoded frame for each viewer, up to this number. In a burst, a crowd is spread over many positions, and each position
+	// divides the entries into different frames.
+	framesCachedMax = 128
+
+	expiryEvery = 4 * time.Second // between two checks whether retention has removed messages
 )
 
 // roomKey identifies the viewers who can share items. Those contain their expiry, so a change of the retention period opens a new room.
@@ -91,17 +94,21 @@ func (r *room) leave() {
 }
 
 // newsOf returns the meaning of a session's frame. Sessions at the same position produce the same text, which is therefore decoded once.
-func (r *room) newsOf(text string) (*news, error) {
+func (r *room) newsOf(frame []byte) (*news, error) {
 	cached := func() (*news, bool) {
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		for _, n := range slices.Backward(r.frames) {
-			if n.text == text {
+			if n.text == string(frame) {
 				return n, true
 			}
 		}
 		return nil, false
 	}
+	if n, ok := cached(); ok { // before the frame is copied, which would be most of the garbage of a burst
+		return n, nil
+	}
+	text := string(frame)
 	return once(&r.decoding, text, cached, func(ctx context.Context) (*news, error) {
 		n, err := r.s.decode(ctx, r.roomKey, text)
 		if err != nil {
@@ -109,10 +116,10 @@ func (r *room) newsOf(text string) (*news, error) {
 		}
 		r.mu.Lock()
 		defer r.mu.Unlock()
-		if len(r.frames) == framesCached {
-			r.frames = slices.Delete(r.frames, 0, 1)
-		}
 		r.frames = append(r.frames, n)
+		if extra := len(r.frames) - int(min(r.viewers.Load(), framesCachedMax)); extra > 0 {
+			r.frames = slices.Delete(r.frames, 0, extra)
+		}
 		return n, nil
 	})
 }

@@ -23,10 +23,17 @@ func (s *Service) OlderRows(ctx context.Context, who *auth.Principal, floor int6
 	if err != nil {
 		return Event{}, err
 	}
-	return s.pageOfRows(ctx, who, f)
+	rows, pageFloor, err := s.pageOfRows(ctx, who, f)
+	if err != nil {
+		return Event{}, err
+	}
+	e := Event{Floor: pageFloor}
+	addRows(&e, who.User, rows)
+	e.Put = s.people.find(ctx, who, usersOfRows(who.User, rows), nameAgeInRequest).appendItems(e.Put)
+	return e, nil
 }
 
-// fetchRows reads a later page. It must be complete, because nothing would bring its missing rows later.
+// fetchRows reads a page without following it. It must be complete, because nothing would bring its missing rows later.
 func (s *Service) fetchRows(ctx context.Context, who *auth.Principal, place string) (wire.Feed, error) {
 	req := listRequest()
 	req.Place = place
@@ -40,21 +47,20 @@ func (s *Service) fetchRows(ctx context.Context, who *auth.Principal, place stri
 	return rep.Feed, nil
 }
 
-// pageOfRows converts a page to an event. The next page may have more rows with the time of the last one, so the floor is just above that
-// time. If that would leave nothing to show, the page is extended.
-func (s *Service) pageOfRows(ctx context.Context, who *auth.Principal, f wire.Feed) (e Event, err error) {
-	rows := f.Rows
+// pageOfRows returns the rows and the floor of a page. The next page may have more rows with the time of the last one, so the floor is just
+// above that time. If that would leave nothing to show, the page is extended.
+func (s *Service) pageOfRows(ctx context.Context, who *auth.Principal, f wire.Feed) (rows []wire.FeedRow, floor uint64, err error) {
+	rows = f.Rows
 	for f.Before != "" && haveOneTime(rows) {
 		if f, err = s.fetchRows(ctx, who, f.Before); err != nil {
-			return Event{}, err
+			return nil, 0, err
 		}
 		rows = append(rows, f.Rows...)
 	}
 	if f.Before != "" {
-		e.Floor = uint64(rows[len(rows)-1].TimeMS) + 1
+		floor = uint64(rows[len(rows)-1].TimeMS) + 1
 	}
-	s.addRows(ctx, who, rows, &e)
-	return e, nil
+	return rows, floor, nil
 }
 
 // haveOneTime reports whether sorted rows, if there are any, all have the same time.
@@ -62,25 +68,35 @@ func haveOneTime(rows []wire.FeedRow) bool {
 	return len(rows) == 0 || rows[0].TimeMS == rows[len(rows)-1].TimeMS
 }
 
-// addRows adds rows to an event, with the users whom they name.
-func (s *Service) addRows(ctx context.Context, who *auth.Principal, rows []wire.FeedRow, e *Event) {
-	var users []chat.UserID
+func isRemoved(row *wire.FeedRow) bool { return row.Deleted || row.Excluded }
+
+// addRows adds the rows of the user `me` to an event.
+func addRows(e *Event, me chat.UserID, rows []wire.FeedRow) {
+	for i := range rows {
+		if row := &rows[i]; isRemoved(row) {
+			e.Drop = append(e.Drop, rowKey(row))
+		} else {
+			e.Put = append(e.Put, renderRow(row, me))
+		}
+	}
+}
+
+// usersOfRows returns the users whose names a client needs to show the rows of the user `me`.
+func usersOfRows(me chat.UserID, rows []wire.FeedRow) (users []chat.UserID) {
 	for i := range rows {
 		row := &rows[i]
-		if row.Deleted || row.Excluded {
-			e.Drop = append(e.Drop, rowKey(row))
+		if isRemoved(row) {
 			continue
 		}
-		e.Put = append(e.Put, renderRow(row, who.User))
 		users = append(users, row.Others...)
-		if peer := chat.DirectPeer(row.Conv, who.User); peer != "" {
+		if peer := chat.DirectPeer(row.Conv, me); peer != "" {
 			users = append(users, peer)
 		}
 		if row.Last != nil {
 			users = append(users, row.Last.Sender)
 		}
 	}
-	e.Put = append(e.Put, s.people.find(ctx, who, users).items()...)
+	return users
 }
 
 func rowKey(row *wire.FeedRow) string { return "conversation:" + string(row.Conv) }

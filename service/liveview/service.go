@@ -28,6 +28,8 @@ type Backend interface {
 type Session interface {
 	// NextText returns the next frame. If there is none, it returns "", and reports whether the session has ended.
 	NextText() (text string, ended bool)
+	// UseFrame is like NextText, but lends the frame, if any, to a function.
+	UseFrame(use func(text []byte)) (ended bool)
 	// Tick closes the session if its token has expired.
 	Tick(now time.Time)
 	// Heard keeps the user online. The time is from mono.Now.

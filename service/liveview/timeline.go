@@ -21,7 +21,7 @@ type timeline struct {
 	Target
 	s       *Service
 	who     auth.Principal
-	scope   scope
+	cursors cursors
 	wake    func()
 	session Session
 	room    *room
@@ -34,7 +34,8 @@ type timeline struct {
 	stale     map[chat.Seq]*staleMessage
 	refreshAt time.Time // when the stale messages are read; zero if that is not planned
 	typing    typists
-	expiryDue bool // retention has to be checked
+	names     names
+	ticked    bool // since the last call of Next, so the periodic checks are due
 }
 
 func (t *timeline) reader() chat.UserID { return queries.ReaderOf(&t.who) }
@@ -56,14 +57,20 @@ func (t *timeline) advance(ctx context.Context, e *Event) error {
 	if err != nil {
 		return err
 	}
-	if resets || len(t.stale) > staleMax {
+	ticked := t.ticked
+	t.ticked = false
+	outdated := ticked && t.cursors.resetDue()
+	if resets || outdated || len(t.stale) > staleMax {
 		return t.restart(ctx, e)
 	}
-	if err := t.expire(e); err != nil {
-		return err
+	if ticked {
+		t.names.recheck(ctx, e)
+		if err := t.expire(e); err != nil {
+			return err
+		}
 	}
 	if typists := t.typing.report(e); len(typists) > 0 {
-		e.Put = append(e.Put, t.s.people.find(ctx, &t.who, typists).items()...)
+		t.names.add(ctx, e, typists, nameAgeInUpdate)
 	}
 	return t.refresh(ctx, e)
 }
@@ -71,18 +78,11 @@ func (t *timeline) advance(ctx context.Context, e *Event) error {
 // receive takes the frames of the session.
 func (t *timeline) receive(e *Event) (resets bool, err error) {
 	for received := 0; received < receiveBytesMax; {
-		text, ended := t.session.NextText()
-		if ended {
-			return false, chat.E("live", chat.Unavailable, "the session has ended", nil)
+		n, err := t.nextNews()
+		if n == nil {
+			return resets, err
 		}
-		if text == "" {
-			return resets, nil
-		}
-		received += len(text)
-		n, err := t.room.newsOf(text)
-		if err != nil {
-			return false, err
-		}
+		received += len(n.text)
 		if err := t.take(n, e); err != nil {
 			return false, err
 		}
@@ -90,6 +90,14 @@ func (t *timeline) receive(e *Event) (resets bool, err error) {
 	}
 	t.wake() // the session has more
 	return resets, nil
+}
+
+// nextNews returns the meaning of the session's next frame, or nil if there is none.
+func (t *timeline) nextNews() (n *news, err error) {
+	if ended := t.session.UseFrame(func(text []byte) { n, err = t.room.newsOf(text) }); ended {
+		return nil, chat.E("live", chat.Unavailable, "the session has ended", nil)
+	}
+	return n, err
 }
 
 func errRemoved() error {
@@ -110,7 +118,7 @@ func (t *timeline) take(n *news, e *Event) error {
 		}
 	}
 	if len(e.Put) > before {
-		e.Put = append(e.Put, n.people...)
+		t.names.send(e, n.people)
 	}
 	for _, c := range n.changes {
 		t.markStale(c)
@@ -136,15 +144,14 @@ func (t *timeline) cursor() string {
 	for _, m := range t.stale {
 		sent = min(sent, m.from-1)
 	}
-	return t.scope.cursor(uint64(t.first), strconv.FormatUint(uint64(sent), 10))
+	return t.cursors.issue(uint64(t.first), strconv.FormatUint(uint64(sent), 10))
 }
 
 // expire raises the floor above the messages that retention has removed.
 func (t *timeline) expire(e *Event) error {
-	if !t.expiryDue {
+	if t.room.retentionMS == 0 {
 		return nil
 	}
-	t.expiryDue = false
 	first, err := t.room.firstKept()
 	if err != nil || first <= t.first {
 		return err
@@ -158,7 +165,7 @@ func (t *timeline) Tick(now time.Time) {
 	t.session.Heard(mono.Of(now))
 	t.session.Tick(now)
 	t.typing.expire(now)
-	t.expiryDue = t.room.retentionMS > 0
+	t.ticked = true
 }
 
 // Close implements [View].

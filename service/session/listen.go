@@ -69,3 +69,14 @@ func (s *Session) NextText() (text string, ended bool) {
 	defer s.Release(f)
 	return string(f.Text), false
 }
+
+// UseFrame is like [Session.NextText], but copies nothing. If there is a frame, it calls `use`, which must not keep the text.
+func (s *Session) UseFrame(use func(text []byte)) (ended bool) {
+	f, end := s.NextFrame()
+	if f == nil {
+		return end != nil
+	}
+	defer s.Release(f)
+	use(f.Text)
+	return false
+}
