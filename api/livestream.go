@@ -5,9 +5,12 @@ import (
 	"context"
 	"net"
 	"net/http"
+	"runtime"
 	"sync"
 	"time"
 
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/connlimit"
 	"github.com/chatnode/chatnode/service/liveview"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -15,12 +18,15 @@ import (
 // liveStream sends a live view as server-sent events.
 //
 // A request in net/http holds two goroutines and three buffers, which is several times the memory of an idle WebSocket. A stream therefore takes
-// its connection over if it can. One small goroutine then waits for the client to disconnect, and another runs only while there is work.
+// its connection over, which requires HTTP/1, the only version that the client port speaks. One small goroutine then waits for the client to
+// disconnect, and another runs only while there is work.
 type liveStream struct {
 	s    *Server
 	view liveview.View
-	out  eventSink
+	out  net.Conn
 	tick *time.Timer
+
+	wroteAt time.Time // accessed only by the goroutine that owns the view
 
 	mu      sync.Mutex // guards the following fields
 	running bool       // a goroutine owns the view, or the stream has ended
@@ -29,17 +35,10 @@ type liveStream struct {
 	left    bool // the client has disconnected
 }
 
-// eventSink is the connection of a stream.
-type eventSink interface {
-	SetWriteDeadline(time.Time) error
-	Write([]byte) (int, error)
-	Close() error
-}
-
 // liveStreams is the set of open streams.
 type liveStreams struct {
-	mu   sync.Mutex                // guards all; a stream's lock may be acquired while it is held
-	all  map[*liveStream]eventSink // the sink is nil while the view is being opened
+	mu   sync.Mutex               // guards all; a stream's lock may be acquired while it is held
+	all  map[*liveStream]net.Conn // the connection is nil while the view is being opened
 	open sync.WaitGroup
 }
 
@@ -51,14 +50,14 @@ func (l *liveStreams) add(t *liveStream, most int) bool {
 		return false
 	}
 	if l.all == nil {
-		l.all = make(map[*liveStream]eventSink)
+		l.all = make(map[*liveStream]net.Conn)
 	}
 	l.all[t] = nil
 	l.open.Add(1)
 	return true
 }
 
-func (l *liveStreams) connect(t *liveStream, out eventSink) {
+func (l *liveStreams) connect(t *liveStream, out net.Conn) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.all[t], t.out = out, out
@@ -77,6 +76,13 @@ func (l *liveStreams) wakeAll() {
 	for t := range l.all {
 		t.wake()
 	}
+}
+
+// LiveViews returns the number of open live views.
+func (s *Server) LiveViews() int {
+	s.streams.mu.Lock()
+	defer s.streams.mu.Unlock()
+	return len(s.streams.all)
 }
 
 // CloseLiveViews disconnects the live views that [Server.Drain] has not ended yet, and waits for them.
@@ -108,75 +114,43 @@ func (s *Server) streamView(c *call, open func(wake func()) (liveview.View, live
 		s.streams.remove(t)
 		return ended(c.ctx(), err)
 	}
-	c.releaseSlot()
+	c.releaseSlot() // a slow client must not hold it
 	t.view = view
-	wait := t.connect(c)
 	t.tick = time.AfterFunc(eventsRest, func() { t.signal(&t.tickDue) })
-	if t.write(appendEvent(appendRetry(nil, eventsRestart), &first)) != nil || view == nil {
+	conn, _, err := http.NewResponseController(c.Response().Writer).Hijack()
+	if err != nil {
+		t.release()
+		return chat.E("live", chat.Internal, "", err)
+	}
+	t.takeOver(conn)
+	if t.write(appendEvent(s.responseHead(c.Response().Header()), &first)) != nil || view == nil {
 		t.close()
 	} else {
 		go t.run()
 	}
-	wait()
 	return nil
 }
 
-// connect sends the response's header. The handler must call the result before it returns.
-func (t *liveStream) connect(c *call) (wait func()) {
-	h := c.Response().Header()
+// responseHead returns everything before the first event of a response that ends with its connection.
+func (s *Server) responseHead(h http.Header) []byte {
 	setEventHeaders(h)
-	control := http.NewResponseController(c.Response().Writer)
-	if conn, _, err := control.Hijack(); err == nil {
-		t.s.setDate(h)
-		t.takeOver(conn, h)
-		return func() {}
-	}
-	_ = control.SetReadDeadline(time.Time{}) // the read deadline would cancel the request
-	c.Response().WriteHeader(http.StatusOK)
-	out := &responseSink{control, c.Response(), make(chan struct{})}
-	t.s.streams.connect(t, out)
-	stop := context.AfterFunc(c.ctx(), func() { t.signal(&t.left) })
-	return func() {
-		<-out.closed
-		stop()
-	}
-}
-
-// takeOver begins a response that ends with its connection.
-func (t *liveStream) takeOver(conn net.Conn, h http.Header) {
-	t.s.streams.connect(t, conn)
+	s.setDate(h)
 	h.Set("Connection", "close")
 	head := bytes.NewBufferString("HTTP/1.1 200 OK\r\n")
 	_ = h.Write(head) // a buffer never fails
 	head.WriteString("\r\n")
-	_ = t.write(head.Bytes()) // the first event then fails too
+	return appendRetry(head.Bytes(), eventsRestart)
+}
+
+// takeOver makes the stream the owner of a connection.
+func (t *liveStream) takeOver(conn net.Conn) {
+	t.s.streams.connect(t, conn)
+	connlimit.CloseIfVanished(conn, eventsWait) // the keepalives give the client something to acknowledge
 	t.s.streams.open.Go(func() {
 		var ignored [1]byte
 		_, _ = conn.Read(ignored[:]) // a client sends nothing more, so any result ends the stream
 		t.signal(&t.left)
 	})
-}
-
-// responseSink writes to a response whose connection cannot be taken over, as with HTTP/2.
-type responseSink struct {
-	*http.ResponseController
-	w      http.ResponseWriter
-	closed chan struct{}
-}
-
-// Write implements [eventSink].
-func (r *responseSink) Write(b []byte) (int, error) {
-	n, err := r.w.Write(b)
-	if err != nil {
-		return n, err
-	}
-	return n, r.Flush()
-}
-
-// Close implements [eventSink].
-func (r *responseSink) Close() error {
-	close(r.closed)
-	return nil
 }
 
 func (t *liveStream) wake() { t.signal(&t.woken) }
@@ -196,6 +170,7 @@ var eventBuffers = sync.Pool{New: func() any { return new(bytes.Buffer) }}
 
 // run sends events until there is nothing to do. The caller has set t.running.
 func (t *liveStream) run() {
+	growStack()
 	for {
 		t.mu.Lock()
 		tickDue, left := t.tickDue, t.left
@@ -215,6 +190,14 @@ func (t *liveStream) run() {
 	}
 }
 
+// growStack gives a new goroutine the stack that a step needs. Growing it later, with many frames to copy, takes a tenth of a delivery's time.
+//
+//go:noinline
+func growStack() {
+	var room [5 << 10]byte
+	runtime.KeepAlive(&room)
+}
+
 // step sends the next event, if any. It returns false if the stream has ended.
 func (t *liveStream) step(tickDue bool) bool {
 	if t.s.isDraining() {
@@ -224,7 +207,6 @@ func (t *liveStream) step(tickDue bool) bool {
 	}
 	if tickDue {
 		t.view.Tick(time.Now())
-		t.tick.Reset(eventsRest)
 	}
 	e, ended := t.view.Next(context.Background())
 	buf := eventBuffers.Get().(*bytes.Buffer)
@@ -232,20 +214,33 @@ func (t *liveStream) step(tickDue bool) bool {
 	buf.Reset()
 	if !e.Empty() {
 		buf.Write(appendEvent(buf.AvailableBuffer(), &e))
-	} else if tickDue {
+	} else if tickDue && time.Since(t.wroteAt) >= eventsRest {
 		buf.WriteString(":\n\n")
 	}
-	return (buf.Len() == 0 || t.write(buf.Bytes()) == nil) && !ended
+	if buf.Len() > 0 && t.write(buf.Bytes()) != nil {
+		return false
+	}
+	if tickDue {
+		t.tick.Reset(eventsRest - time.Since(t.wroteAt)) // when the next keepalive would be due
+	}
+	return !ended
 }
 
 func (t *liveStream) write(b []byte) error {
-	_ = t.out.SetWriteDeadline(time.Now().Add(eventsWait)) // see limitWriting for why the error is ignored
+	t.wroteAt = time.Now()
+	_ = t.out.SetWriteDeadline(t.wroteAt.Add(eventsWait)) // if the connection is closed, the write fails too
 	_, err := t.out.Write(escapeLineBreaks(b))
 	return err
 }
 
 // close ends the stream. t.running stays set, so nothing runs afterward.
 func (t *liveStream) close() {
+	t.release()       // first, because the reader would mistake the closing for the client's
+	_ = t.out.Close() // the client may have closed it
+}
+
+// release frees everything except the connection.
+func (t *liveStream) release() {
 	t.tick.Stop()
 	t.mu.Lock()
 	left := t.left
@@ -253,8 +248,7 @@ func (t *liveStream) close() {
 	if t.view != nil {
 		t.view.Close(left)
 	}
-	t.s.streams.remove(t) // first, because a response must not be used after its handler has returned
-	_ = t.out.Close()     // the client may have closed it
+	t.s.streams.remove(t)
 }
 
 // appendEvent appends an event whose ID is its cursor, so that a standard client resumes without help.

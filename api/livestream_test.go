@@ -2,9 +2,12 @@ package api
 
 import (
 	"bufio"
+	"context"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"strings"
 	"testing"
 	"time"
@@ -13,6 +16,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
+	"github.com/chatnode/chatnode/service/session/sessiontest"
 )
 
 // reaches reads a stream up to a line with the text, and returns false if it ends first.
@@ -62,29 +66,40 @@ func TestLiveViewersShareTheirReads(t *testing.T) {
 	}
 }
 
-// A stream takes over an HTTP/1 connection, but cannot do that with HTTP/2. Both deliver messages, and end when the node drains.
-func TestLiveStreamWithAndWithoutTakeover(t *testing.T) {
-	for name, http2 := range map[string]bool{"HTTP/1": false, "HTTP/2": true} {
+// liveNode returns a server with the conversation r, in which bob is a member.
+func liveNode(t *testing.T) (*sessiontest.Cluster, *Server, string) {
+	t.Helper()
+	c, s, url := eventsNode(t)
+	c.Do(t, fsm.RaiseLevel{To: fsm.LevelMax})
+	c.Room(t, "r", "bob")
+	return c, s, url
+}
+
+// A stream writes its own response. That must reach a client that accepts gzip over TLS, or over HTTP/2 through a proxy, and end when
+// the node drains.
+func TestLiveStreamOverTLSAndProxy(t *testing.T) {
+	for name, proxied := range map[string]bool{"TLS": false, "proxy": true} {
 		t.Run(name, func(t *testing.T) {
-			c, s, _ := eventsNode(t)
-			c.Do(t, fsm.RaiseLevel{To: fsm.LevelMax})
-			c.Room(t, "r", "bob")
+			c, s, direct := liveNode(t)
 			server := httptest.NewUnstartedServer(s)
-			server.EnableHTTP2 = http2
+			if proxied {
+				server.Config.Handler = httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: strings.TrimPrefix(direct, "http://")})
+			}
+			server.EnableHTTP2 = proxied
 			server.StartTLS()
 			defer server.Close()
 			req, err := http.NewRequestWithContext(t.Context(), http.MethodGet, server.URL+"/v1/conversations/r/live", nil)
 			if err != nil {
 				t.Fatal(err)
 			}
-			req.Header.Set("Authorization", "Bearer bob")
+			req.Header = http.Header{"Authorization": {"Bearer bob"}, "Accept-Encoding": {"gzip"}}
 			res, err := server.Client().Do(req)
 			if err != nil {
 				t.Fatal(err)
 			}
 			defer res.Body.Close()
-			if res.StatusCode != http.StatusOK || res.Close == http2 {
-				t.Fatalf("the status is %s, and the connection is taken over: %t", res.Status, res.Close)
+			if res.StatusCode != http.StatusOK || res.ProtoAtLeast(2, 0) != proxied {
+				t.Fatalf("the response is %s %s", res.Proto, res.Status)
 			}
 			lines := bufio.NewScanner(res.Body)
 			c.Say(t, "r", 1, "hello")
@@ -97,5 +112,29 @@ func TestLiveStreamWithAndWithoutTakeover(t *testing.T) {
 			}
 			s.CloseLiveViews()
 		})
+	}
+}
+
+// One client stops reading, and more is sent than its socket holds. It delays neither another viewer nor the shutdown.
+func TestStalledLiveStreamBlocksNothing(t *testing.T) {
+	c, s, url := liveNode(t)
+	listen(t, url+"/v1/conversations/r/live", "bob", "")
+	reader := listen(t, url+"/v1/conversations/r/live", "bob", "")
+	if open := s.LiveViews(); open != 2 {
+		t.Errorf("%d views are counted, want 2", open)
+	}
+	filler := strings.Repeat("😀", chat.TextRunesMax-10)
+	for i := range 16 << 20 / len(filler) {
+		c.Say(t, "r", uint64(i+1), fmt.Sprint(i, "-", filler))
+		if !reaches(reader.lines, fmt.Sprintf(`"text":"%d-`, i)) {
+			t.Fatalf("the reading client has not received message %d", i)
+		}
+	}
+	s.Drain(time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), eventsWait/2)
+	defer cancel()
+	s.CloseLiveViews()
+	if open := s.LiveViews(); open != 0 || ctx.Err() != nil {
+		t.Errorf("%d views are open, or the shutdown has waited for the write's timeout: %v", open, ctx.Err())
 	}
 }

@@ -118,17 +118,17 @@ func (n *base) startClientServer(ctx context.Context, client net.Listener, feeds
 	n.endWait()
 	port, requests := n.clientSeats(client)
 	limit := n.reportConnectionLimit(sockets.ConnectionsMax, requests)
-	n.metrics.RegisterBudget(n.cpu)
-	n.metrics.RegisterClients(metrics.Clients{
-		Cluster: metrics.Cluster{Self: n.self, Map: n.view.Map, Reach: n.pool.Reach}, Port: port, Sockets: socket, Hub: n.hub, Router: n.router,
-		Files: n.uploads.service, Ready: n.Ready, SocketsMax: limit,
-	})
-	n.background("samples", n.past.Samples.Run)
 	handler, err := n.handler(deps, socket, pages, port, limits, operators)
 	if err != nil {
 		socket.Close()
 		return err
 	}
+	n.metrics.RegisterBudget(n.cpu)
+	n.metrics.RegisterClients(metrics.Clients{
+		Cluster: metrics.Cluster{Self: n.self, Map: n.view.Map, Reach: n.pool.Reach}, Port: port, Sockets: socket, Hub: n.hub, Router: n.router,
+		Files: n.uploads.service, Ready: n.Ready, LiveViews: handler.LiveViews, SocketsMax: limit,
+	})
+	n.background("samples", n.past.Samples.Run)
 	f := &clientServer{
 		limit: min(port.Stats().Max, sockets.ConnectionsMax), perSecond: n.cfg.Drain.PerSecond, api: handler, ws: socket, done: make(chan struct{}),
 		http: newHTTPServer(limits.behind(handler), conf, n.log),

@@ -152,7 +152,9 @@ groups:
           summary: "The p99 Raft commit latency on {{ $labels.instance }} is above 250 ms."
 
       - alert: ChatnodeConnectionsRunOut
-        expr: chatnode_client_connections / chatnode_client_connections_max > 0.9 or chatnode_connections / chatnode_connections_max > 0.9
+        expr: |-
+          chatnode_client_connections / chatnode_client_connections_max > 0.9 or chatnode_connections / chatnode_connections_max > 0.9
+          or chatnode_live_views / chatnode_connections_max > 0.9
         for: 5m
         labels: {severity: warning}
         annotations:

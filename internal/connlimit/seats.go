@@ -255,6 +255,18 @@ func Hold(c net.Conn) bool {
 	return own == nil || own.hold(own.l.cfg.Max) != gone
 }
 
+// CloseIfVanished frees the seat of a client that does not acknowledge sent data within a timeout. A protocol in which the client never
+// answers needs this, because TCP otherwise retransmits for about 15 minutes. It has an effect only on Linux.
+func CloseIfVanished(c net.Conn, timeout time.Duration) {
+	own := below(c)
+	if own == nil {
+		return
+	}
+	if tcp, ok := own.Conn.(*net.TCPConn); ok {
+		setAckTimeout(tcp, timeout)
+	}
+}
+
 // below unwraps c to the underlying [Conn]. It returns nil if there is none.
 func below(c net.Conn) *Conn {
 	for {

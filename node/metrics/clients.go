@@ -18,6 +18,7 @@ type Clients struct {
 	Files   *gateway.Service
 	Ready   func() bool
 
+	LiveViews  func() int
 	SocketsMax int
 }
 
@@ -40,6 +41,8 @@ func (m Registry) RegisterClients(c Clients) {
 	m.Gauge("chatnode_connections", "Number of open WebSocket connections.", func() float64 { return float64(c.Sockets.Len()) })
 	m.Gauge("chatnode_connections_max", "Maximum number of WebSocket connections, from limits.connections or the memory, within the open file limit.",
 		func() float64 { return float64(c.SocketsMax) })
+	m.Gauge("chatnode_live_views", "Number of open live views. They have a separate limit of the same size as that of WebSocket connections.",
+		func() float64 { return float64(c.LiveViews()) })
 	m.Gauge("chatnode_conversations_open",
 		"Number of conversations with at least one subscriber among the clients of this process.", func() float64 { return float64(c.Hub.Len()) })
 	m.Gauge("chatnode_proposals_in_flight", "Number of write proposals that are in flight or queued in this process.", func() float64 {

@@ -1,0 +1,10 @@
+//go:build !linux
+
+package connlimit
+
+import (
+	"net"
+	"time"
+)
+
+func setAckTimeout(*net.TCPConn, time.Duration) {}
