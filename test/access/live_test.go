@@ -63,6 +63,32 @@ func TestLiveTimelineHasNamesReceiptsAndTyping(t *testing.T) {
 		}
 		return ""
 	})
+	metricIs := func(want string) {
+		await(t, func() string {
+			if !strings.Contains(c.succeed(t, "ann", "GET", "/metrics", ""), "\nchatnode_live_views "+want+"\n") {
+				return "the metric does not count " + want + " views"
+			}
+			return ""
+		})
+	}
+	metricIs("1")
+	bob.goOffline()
+	metricIs("0")
+}
+
+// A direct conversation has no view before it exists. Creating it, as the guide advises, is safe to repeat.
+func TestLiveViewOfNewDirectConversation(t *testing.T) {
+	t.Parallel()
+	c := start(t)
+	if got := c.plainRequest(t, "ann", "GET", directPath+"/live", ""); !strings.HasPrefix(got, "404") {
+		t.Errorf("before the conversation exists: %s", got)
+	}
+	for _, users := range [][2]string{{"ann", "bob"}, {"ann", "bob"}, {"bob", "ann"}} {
+		c.succeed(t, users[0], "POST", "/v1/conversations", fmt.Sprintf(`{"kind":"direct","to":%q}`, users[1]))
+	}
+	ann := c.view(t, "ann", directPath+"/live", nil)
+	c.succeed(t, "bob", "POST", directPath+"/messages", `{"text":"hello"}`)
+	ann.expect("message", "hello", "text")
 }
 
 // A short absence resumes. A long one, a foreign cursor and a removal reset the view.

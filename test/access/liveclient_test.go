@@ -103,6 +103,9 @@ func (v *viewer) read(r *http.Request, applied func()) {
 		return
 	}
 	defer res.Body.Close()
+	if res.StatusCode == http.StatusNotFound || res.StatusCode == http.StatusForbidden {
+		v.apply(`{"reset":true}`, false) // step 8 discards the items
+	}
 	lines := bufio.NewReader(res.Body)
 	for res.StatusCode == http.StatusOK {
 		line, err := lines.ReadString('\n')

@@ -48,6 +48,8 @@ type cluster struct {
 
 	can      *auth.Scopes // if set, tokens are restricted to these permissions
 	confined string       // the user whose tokens are confined
+
+	issued map[string]string // by user, the tokens and API keys that replace the minted ones
 }
 
 func start(t *testing.T, settings ...func(*node.Config)) *cluster {
@@ -86,6 +88,9 @@ func startOn(t *testing.T, machine node.Machine, settings ...func(*node.Config))
 
 func (c *cluster) token(t *testing.T, user string) string {
 	t.Helper()
+	if token, ok := c.issued[user]; ok {
+		return token
+	}
 	p := auth.Principal{User: chat.UserID(user), Confined: user == c.confined}
 	if user == appUser {
 		p.Roles = auth.RoleApp
