@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"math"
@@ -34,13 +35,17 @@ type Fanout struct {
 	Idle      time.Duration // for which the viewers wait for the first message
 	Burst     int           // messages that come at once then
 	Others    float64       // messages per second in other conversations
+
+	// With Views, live views are compared with WebSocket subscriptions.
+	Views  bool
+	Rounds int
 }
 
 // DefaultFanout has 100 to 10,000 subscribers.
 func DefaultFanout() Fanout {
 	return Fanout{
 		Subscribers: []int{100, 1000, 10_000}, Rate: 2, Bytes: 256, Warmup: 2 * time.Second, Duration: 10 * time.Second,
-		Idle: 5 * time.Second, Burst: 1, Others: 200,
+		Idle: 5 * time.Second, Burst: 1, Others: 200, Rounds: 3,
 	}
 }
 
@@ -68,6 +73,12 @@ func (w Fanout) Validate() error {
 			errs.Addf("others must be positive and at most 100000, and idle must be positive")
 		}
 	}
+	if w.Views {
+		errs.Within("rounds", w.Rounds, 1, 100)
+	}
+	if w.Views && w.Live {
+		errs.Addf("views and live are different measurements; choose one")
+	}
 	return errs.Err()
 }
 
@@ -76,6 +87,8 @@ func (w Fanout) Run(ctx context.Context, r *Run) error {
 	point := w.point
 	if w.Live {
 		point = w.live
+	} else if w.Views {
+		point = w.views
 	}
 	for _, n := range w.Subscribers {
 		if err := point(ctx, r, n); err != nil {
@@ -101,6 +114,52 @@ type deliveries struct {
 	seen  atomic.Int64
 	calls atomic.Int64 // that they came in
 	hist  [shards]sharedHist
+
+	awaited []byte       // if set, the frames that contain it are counted
+	reached atomic.Int64 // their number
+}
+
+func newDeliveries() *deliveries {
+	a := &deliveries{begin: time.Now()}
+	a.from.Store(math.MaxInt64)
+	for i := range a.hist {
+		a.hist[i].h = NewHistogram()
+	}
+	return a
+}
+
+// listen opens n readers, and records what they receive. The caller must call stop, even after an error.
+func (a *deliveries) listen(n int, open func(i int) (frameReader, error)) (stop func(), err error) {
+	var readers sync.WaitGroup
+	reading, cancel := context.WithCancel(context.Background())
+	stop = func() {
+		cancel()
+		readers.Wait()
+	}
+	return stop, each(n, 64, func(i int) error {
+		reader, err := open(i)
+		if err == nil {
+			context.AfterFunc(reading, reader.close)
+			readers.Go(func() { a.read(i, reader) })
+		}
+		return err
+	})
+}
+
+// read records a reader's deliveries until its connection ends.
+func (a *deliveries) read(shard int, reader frameReader) {
+	var stamps []time.Duration
+	for {
+		frame, err := reader.next()
+		if err != nil {
+			return
+		}
+		stamps = appendStamps(stamps[:0], frame)
+		a.deliver(shard, stamps)
+		if len(stamps) == 0 && a.awaited != nil && bytes.Contains(frame, a.awaited) {
+			a.reached.Add(1)
+		}
+	}
 }
 
 // stamped begins a text with the time when it was to be sent.
@@ -141,64 +200,18 @@ func (w Fanout) point(ctx context.Context, r *Run, n int) error {
 	if err != nil {
 		return err
 	}
-	a := &deliveries{begin: time.Now()}
-	a.from.Store(math.MaxInt64)
-	for i := range a.hist {
-		a.hist[i].h = NewHistogram()
-	}
+	a, urls := newDeliveries(), r.Target.URLs()
 	appends := w.appends(ctx, r, sender[0], convs[0])
-	var readers sync.WaitGroup
-	defer readers.Wait()
-	reading, stop := context.WithCancel(ctx)
+	stop, err := a.listen(n, func(i int) (frameReader, error) { return r.subscribe(ctx, urls[i%len(urls)], loadUser, convs[0]) })
 	defer stop()
-	urls := r.Target.URLs()
-	if err := each(n, 64, func(i int) error {
-		s, err := r.subscribe(ctx, urls[i%len(urls)], convs[0])
-		if err == nil {
-			context.AfterFunc(reading, s.close)
-			readers.Go(func() { s.read(func(stamps []time.Duration) { a.deliver(i, stamps) }) })
-		}
-		return err
-	}); err != nil {
+	if err != nil {
 		return err
 	}
-	offset := time.Since(a.begin)
-	a.from.Store(int64(offset + w.Warmup))
-	sent, before := w.send(ctx, r, sender[0], convs[0], a.begin, offset)
-	// What nodes and load do after the schedule, to deliver what is late, counts: a
-	// cluster that falls behind would else look faster and cheaper.
-	took, used := w.Duration, r.Target.Usage().Sub(before)
-	for deadline := time.Now().Add(drainMax); a.seen.Load() < sent*int64(n) && time.Now().Before(deadline); {
-		if !mono.Sleep(ctx, 10*time.Millisecond) {
-			return ctx.Err()
-		}
-		if a.seen.Load() >= sent*int64(n) {
-			took, used = time.Since(a.begin)-offset-w.Warmup, r.Target.Usage().Sub(before)
-		}
-	}
-	return w.report(ctx, r, a, n, sent, max(took, w.Duration), used, appends)
-}
-
-// appends sends the same messages while nobody subscribes. It gives the processor time that the nodes
-// take for that, and for being there: what they take besides is for deliveries.
-func (w Fanout) appends(ctx context.Context, r *Run, c *client.Client, conv chat.ConvID) time.Duration {
-	_, before := w.send(ctx, r, c, conv, time.Now(), 0)
-	return r.Target.Usage().Sub(before).CPU
-}
-
-func (w Fanout) report(ctx context.Context, r *Run, a *deliveries, n int, sent int64, took time.Duration, used launch.Usage, appends time.Duration) error {
 	res := r.result(ctx, "fanout", fmt.Sprintf("%d subscribers", n), map[string]any{
 		"subscribers": n, "rate": w.Rate, "payload_bytes": w.Bytes,
 	})
-	all := NewHistogram()
-	for i := range a.hist {
-		all.Merge(a.hist[i].h)
-	}
-	res.count(all.Count(), took)
-	res.Latency["delivery"] = all.Latency()
-	res.Values["messages"] = float64(sent)
-	res.Values["deliveries_missing"] = float64(sent*int64(n) - all.Count())
-	if err := r.use(&res, used); err != nil {
+	sent, used, err := w.measure(ctx, r, sender[0], convs[0], a, n, &res)
+	if err != nil {
 		return err
 	}
 	together := float64(a.seen.Load()) / float64(max(a.calls.Load(), 1))
@@ -210,9 +223,48 @@ func (w Fanout) report(ctx context.Context, r *Run, a *deliveries, n int, sent i
 	if bare, err := bareWrite(ctx, n, frameBytes(w.Bytes)); err == nil {
 		res.Values["bare_write_us"] = bare.Seconds() * 1e6
 	}
+	return r.Sink.Add(res)
+}
+
+// measure sends the messages to a conversation with n readers, and adds their deliveries and the resources to a result.
+func (w Fanout) measure(
+	ctx context.Context, r *Run, sender *client.Client, conv chat.ConvID, a *deliveries, n int, res *Result,
+) (sent int64, used launch.Usage, err error) {
+	offset := time.Since(a.begin)
+	a.from.Store(int64(offset + w.Warmup))
+	sent, before := w.send(ctx, r, sender, conv, a.begin, offset)
+	// What nodes and load do after the schedule, to deliver what is late, counts: a
+	// cluster that falls behind would else look faster and cheaper.
+	took, used := w.Duration, r.Target.Usage().Sub(before)
+	for deadline := time.Now().Add(drainMax); a.seen.Load() < sent*int64(n) && time.Now().Before(deadline); {
+		if !mono.Sleep(ctx, 10*time.Millisecond) {
+			return sent, used, ctx.Err()
+		}
+		if a.seen.Load() >= sent*int64(n) {
+			took, used = time.Since(a.begin)-offset-w.Warmup, r.Target.Usage().Sub(before)
+		}
+	}
+	all := NewHistogram()
+	for i := range a.hist {
+		all.Merge(a.hist[i].h)
+	}
+	res.count(all.Count(), max(took, w.Duration))
+	res.Latency["delivery"] = all.Latency()
+	res.Values["messages"] = float64(sent)
+	res.Values["deliveries_missing"] = float64(sent*int64(n) - all.Count())
+	if err := r.use(res, used); err != nil {
+		return sent, used, err
+	}
 	r.say("%d subscribers: %.0f deliveries/s, p50 %.1f p99 %.1f ms, %.1f us CPU of nodes per delivery", n, res.Rate,
 		res.Latency["delivery"].P50, res.Latency["delivery"].P99, res.Resources.NodeCPUPerOpUS)
-	return r.Sink.Add(res)
+	return sent, used, nil
+}
+
+// appends sends the same messages while nobody subscribes. It gives the processor time that the nodes
+// take for that, and for being there: what they take besides is for deliveries.
+func (w Fanout) appends(ctx context.Context, r *Run, c *client.Client, conv chat.ConvID) time.Duration {
+	_, before := w.send(ctx, r, c, conv, time.Now(), 0)
+	return r.Target.Usage().Sub(before).CPU
 }
 
 // send follows the schedule, which starts at begin and offset, and gives the messages

@@ -1,11 +1,15 @@
 package bench
 
 import (
+	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"math/rand/v2"
+	"net"
 	"net/http"
 	"strconv"
 	"strings"
@@ -18,12 +22,23 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// stampReader is a minimal client that reads only the timestamps of the messages in one conversation. The SDK would use almost as much of
-// the shared cores as the server, and twice as much as the client that peerbench uses for Centrifugo.
-type stampReader struct{ ws *websocket.Conn }
+// frameReader is a minimal client that follows one conversation, and decodes nothing. The SDK would use almost as much of the shared cores
+// as the server, and twice as much as the client that peerbench uses for Centrifugo.
+type frameReader interface {
+	// next waits for a frame or an event. The result is valid until the next call.
+	next() ([]byte, error)
+	close()
+}
+
+// socketReader is the [frameReader] of a WebSocket subscription.
+type socketReader struct {
+	ws    *websocket.Conn
+	frame bytes.Buffer
+}
 
 const (
 	stampBufferBytes = 1 << 10
+	eventBytesMax    = 16 << 20
 	subscribeTimeout = time.Minute
 )
 
@@ -48,9 +63,9 @@ func (r *Run) DialSocket(ctx context.Context, address string) (*websocket.Conn, 
 	return ws, nil
 }
 
-// subscribe connects to a node or front-end as the load user, and subscribes to a conversation. The caller must close the reader.
-func (r *Run) subscribe(ctx context.Context, address string, conv chat.ConvID) (*stampReader, error) {
-	token, err := r.Target.Tokens(loadUser)(ctx)
+// subscribe connects to a node or front-end as a user, and subscribes to a conversation. The caller must close the reader.
+func (r *Run) subscribe(ctx context.Context, address, user string, conv chat.ConvID) (frameReader, error) {
+	token, err := r.Target.Tokens(user)(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -58,7 +73,7 @@ func (r *Run) subscribe(ctx context.Context, address string, conv chat.ConvID) (
 	if err != nil {
 		return nil, err
 	}
-	s := &stampReader{ws}
+	s := &socketReader{ws: ws}
 	ctx, cancel := context.WithTimeout(ctx, subscribeTimeout)
 	defer cancel()
 	defer context.AfterFunc(ctx, s.close)()
@@ -74,7 +89,7 @@ func (r *Run) subscribe(ctx context.Context, address string, conv chat.ConvID) (
 }
 
 // call sends a request, and waits for a response of the given type.
-func (s *stampReader) call(req wire.Request, want wire.Type) error {
+func (s *socketReader) call(req wire.Request, want wire.Type) error {
 	if err := s.ws.WriteMessage(websocket.TextMessage, wire.AppendRequest(nil, req)); err != nil {
 		return err
 	}
@@ -97,31 +112,92 @@ func (s *stampReader) call(req wire.Request, want wire.Type) error {
 	}
 }
 
-// read calls got with the timestamps in each frame, until the connection ends.
-func (s *stampReader) read(got func(stamps []time.Duration)) {
-	var frame bytes.Buffer
-	var stamps []time.Duration
-	for {
-		_, r, err := s.ws.NextReader()
-		if err != nil {
-			return
-		}
-		frame.Reset()
-		if _, err := frame.ReadFrom(r); err != nil {
-			return
-		}
-		stamps = stamps[:0]
-		for text := range bytes.SplitSeq(frame.Bytes(), []byte(`"text":"`)) {
-			digits, _, found := bytes.Cut(text, []byte("|"))
-			if !found {
-				continue
-			}
-			if due, err := strconv.ParseInt(string(digits), 10, 64); err == nil {
-				stamps = append(stamps, time.Duration(due))
-			}
-		}
-		got(stamps)
+func (s *socketReader) next() ([]byte, error) {
+	_, r, err := s.ws.NextReader()
+	if err != nil {
+		return nil, err
 	}
+	s.frame.Reset()
+	_, err = s.frame.ReadFrom(r)
+	return s.frame.Bytes(), err
 }
 
-func (s *stampReader) close() { _ = s.ws.Close() } // nothing remains to be written
+func (s *socketReader) close() { _ = s.ws.Close() } // nothing remains to be written
+
+// viewReader is the [frameReader] of a live view. It reads from its own connection, because an [http.Client] would add two goroutines.
+type viewReader struct {
+	conn  net.Conn
+	lines *bufio.Scanner
+}
+
+// openView opens the live view of a timeline on a spawned cluster, and waits for its first event. The caller must close the reader.
+func (r *Run) openView(ctx context.Context, address, user string, conv chat.ConvID) (frameReader, error) {
+	ctx, cancel := context.WithTimeout(ctx, subscribeTimeout)
+	defer cancel()
+	token, err := r.Target.Tokens(user)(ctx)
+	if err != nil {
+		return nil, err
+	}
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, fmt.Sprint(address, "/v1/conversations/", conv, "/live"), nil)
+	if err != nil {
+		return nil, err
+	}
+	req.Header.Set("Authorization", "Bearer "+token)
+	dial := r.Target.NetDial()
+	if dial == nil {
+		dial = new(net.Dialer).DialContext
+	}
+	conn, err := dial(ctx, "tcp", req.URL.Host)
+	if err != nil {
+		return nil, err
+	}
+	v := &viewReader{conn: conn}
+	defer context.AfterFunc(ctx, v.close)()
+	if err := v.begin(req); err != nil {
+		v.close()
+		return nil, fmt.Errorf("open a live view at %s: %w", address, errors.Join(ctx.Err(), err))
+	}
+	return v, nil
+}
+
+func (v *viewReader) begin(req *http.Request) error {
+	if err := req.Write(v.conn); err != nil {
+		return err
+	}
+	res, err := http.ReadResponse(bufio.NewReaderSize(v.conn, stampBufferBytes), req) //nolint:bodyclose // it ends with the connection
+	if err != nil {
+		return err
+	}
+	if res.StatusCode != http.StatusOK {
+		return fmt.Errorf("the server has responded with %s", res.Status)
+	}
+	v.lines = bufio.NewScanner(res.Body)
+	v.lines.Buffer(nil, eventBytesMax)
+	_, err = v.next()
+	return err
+}
+
+func (v *viewReader) next() ([]byte, error) {
+	for v.lines.Scan() {
+		if event, ok := bytes.CutPrefix(v.lines.Bytes(), []byte("data:")); ok {
+			return event, nil
+		}
+	}
+	return nil, cmp.Or(v.lines.Err(), io.EOF)
+}
+
+func (v *viewReader) close() { _ = v.conn.Close() } // nothing remains to be written
+
+// appendStamps appends the timestamps of the messages in a frame or an event.
+func appendStamps(stamps []time.Duration, frame []byte) []time.Duration {
+	for text := range bytes.SplitSeq(frame, []byte(`"text":"`)) {
+		digits, _, found := bytes.Cut(text, []byte("|"))
+		if !found {
+			continue
+		}
+		if due, err := strconv.ParseInt(string(digits), 10, 64); err == nil {
+			stamps = append(stamps, time.Duration(due))
+		}
+	}
+	return stamps
+}

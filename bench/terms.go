@@ -45,6 +45,11 @@ var glossary = []struct{ workload, name, title, meaning string }{
 	{"live", "others_calm", "", "The delivery time in other conversations, before the viewers connect."},
 	{"live", "others", "", "The delivery time in other conversations, while messages are sent to the channel."},
 
+	{"views", "cpu_ratio", "CPU ratio", "The servers' CPU time per message with live views, divided by that with WebSockets."},
+	{"views", "p99_ratio", "", "The p99 of delivery with live views, divided by that with WebSockets."},
+	{"views", "memory_ratio", "", "The heap and stack of an idle live view, divided by those of a WebSocket with one subscription."},
+	{"views", "reaction_reads", "", "The front-ends' read requests for all viewers together, from a burst of reactions until every viewer shows it."},
+
 	{"audience", "join", "", "The time to join the channel, while all commenters do so at once."},
 	{"audience", "delivery_steady", "", "The time until a comment reaches a member, while the commenters pause between comments."},
 	{"audience", "comment_*", "", "The time until a comment in the channel is acknowledged, during the named phase."},

@@ -103,7 +103,12 @@ run fails unless each entry is either delivered or reported as skipped exactly o
 With --live, the result also contains these latencies:
   others_calm  other conversations, before the viewers connect
   others       other conversations, while messages are sent to the channel
-  first        the first messages after the idle period`,
+  first        the first messages after the idle period
+
+With --views, it compares live views with WebSocket subscriptions in a public channel. Each round
+measures both on new clusters, in alternating order. Up to 1,000 of the live views' users then react
+to one message at once. The last result has the median ratios of CPU time, p99 and idle memory, and
+the number of reads that the reactions caused. This mode requires --spawn and --frontends.`,
 		Example: "  chatbench fanout --spawn 3 --subscribers 1000 --rate 50 --text",
 	}
 	c := a.workload(cmd, &w)
@@ -116,10 +121,13 @@ With --live, the result also contains these latencies:
 	flag(fs, &w.Idle, "idle", "with --live: time to wait after the last viewer connects, before the first message")
 	flag(fs, &w.Burst, "burst", "with --live: number of messages to send in a burst after the idle period")
 	flag(fs, &w.Others, "others", "with --live: messages per second in other conversations")
+	fs.BoolVar(&w.Views, "views", false, "compare live views (server-sent events) with WebSocket subscriptions")
+	flag(fs, &w.Rounds, "rounds", "with --views: number of times that each transport is measured")
 	flag(fs, &w.Rate, "rate", "messages per second")
 	fs.Var((*size)(&w.Bytes), "payload", "message size, such as 256 or 8KiB")
 	flag(fs, &w.Warmup, "warmup", "warm-up time before each measurement")
 	flag(fs, &w.Duration, "duration", "duration of each measurement")
+	cmd.PreRun = func(*cobra.Command, []string) { c.liveMemory = w.Views }
 	return cmd
 }
 
