@@ -11,12 +11,13 @@ import (
 	"github.com/chatnode/chatnode/client"
 )
 
+const viewsConv chat.ConvID = "views"
+
 const (
-	viewsConv     chat.ConvID = "views"
-	reactorsMax               = 1000
-	burstEmoji                = "👍"
-	readsMetric               = `chatnode_peer_requests_total{kind="read"}`
-	viewsWorkload             = "views"
+	reactorsMax   = 1000
+	burstEmoji    = "👍"
+	readsMetric   = `chatnode_peer_requests_total{kind="read"}`
+	viewsWorkload = "views"
 )
 
 // transport is one way for a viewer to follow a conversation.

@@ -36,6 +36,7 @@ func (d *directory) people(_ context.Context, _ *auth.Principal, users []chat.Us
 
 // forEachView runs a test in virtual time, once with a timeline and once with the list. Both show a message.
 func forEachView(t *testing.T, test func(*testing.T, *directory, opener)) {
+	t.Helper()
 	for _, kind := range []string{"timeline", "list"} {
 		t.Run(kind, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -84,6 +85,7 @@ func tick(t *testing.T, v View) Event {
 // A user is renamed without writing again. All open views get the name from one read, and are sent nothing while it stays the same.
 func TestOpenViewsRecheckNames(t *testing.T) {
 	forEachView(t, func(t *testing.T, d *directory, open opener) {
+		t.Helper()
 		views := make([]View, 20)
 		for i := range views {
 			views[i], _ = open("")
@@ -108,6 +110,7 @@ func TestOpenViewsRecheckNames(t *testing.T) {
 // Resuming does not extend the life of a client's copy. At its end, both an open view and a cursor are reset.
 func TestCopiesAreResetDaily(t *testing.T) {
 	forEachView(t, func(t *testing.T, _ *directory, open opener) {
+		t.Helper()
 		v, e := open("")
 		for range copyLife / listCursorLife {
 			time.Sleep(listCursorLife - time.Second)
