@@ -24,7 +24,8 @@ var outputs = map[string]func() ([]byte, error){
 
 	"client/ts/src/permissions.ts": tsPermissions,
 
-	"client/python/src/chatnode/models.py": pythonModels,
+	"client/python/src/chatnode/models.py":             pythonModels,
+	"client/kotlin/src/main/kotlin/chatnode/Models.kt": kotlinModels,
 }
 
 func main() {
