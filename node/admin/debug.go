@@ -57,9 +57,21 @@ func (a *admin) debug(r *http.Request) (any, error) {
 	defer cancel()
 	b, err := a.Recall(ctx, node, recallDebug+part, seconds)
 	if code := chat.CodeOf(err); err != nil && code != chat.UnknownType && code != chat.Conflict {
-		err = chat.E("debug", chat.Unavailable, fmt.Sprintf("node %s is unreachable", node), err)
+		return nil, a.errNoDebug(node, err)
 	}
 	return json.RawMessage(b), err
+}
+
+// errNoDebug explains why a node did not respond. Only a node of the cluster is worth a retry.
+func (a *admin) errNoDebug(node shard.NodeID, cause error) error {
+	m, err := a.known("debug")
+	if err != nil {
+		return err
+	}
+	if _, ok := m.Node(node); !ok {
+		return chat.E("debug", chat.NotFound, fmt.Sprintf("the cluster has no node %.64q: chatnode status lists the nodes", node), cause)
+	}
+	return chat.E("debug", chat.Unavailable, fmt.Sprintf("node %s is unreachable", node), cause)
 }
 
 func (p History) debug(ctx context.Context, part string, seconds int64) (DebugAnswer, error) {
