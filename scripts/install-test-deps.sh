@@ -3,7 +3,7 @@
 # partitions, curl, nginx, Alertmanager, an S3 server (rclone), an SMTP server (Mailpit) and Python packages.
 # Prints details only on failure.
 #
-#   scripts/install-test-deps.sh [extended]    `extended` adds what only `make check-extended` needs: QEMU, debootstrap and ejabberd
+#   scripts/install-test-deps.sh [extended]    `extended` adds what only `make check-extended` needs: QEMU, debootstrap, ejabberd and Schemathesis
 set -uo pipefail
 cd "$(dirname "$0")/.."
 
@@ -73,6 +73,15 @@ venv=${XDG_CACHE_HOME:-$HOME/.cache}/chatnode/python
 if ! { try python3 -m venv "$venv" && try "$venv/bin/python" -m pip install --quiet --requirement scripts/requirements.txt; }; then
 	echo "install: cannot install the Python packages, which needs python3 in the version that .python-version names"
 	failed=1
+fi
+
+# test/described looks for this one.
+if [[ ${1:-} == extended ]]; then
+	tool=${XDG_CACHE_HOME:-$HOME/.cache}/chatnode/schemathesis
+	if ! { try python3 -m venv "$tool" && try "$tool/bin/python" -m pip install --quiet --requirement test/described/testdata/schemathesis/requirements.txt; }; then
+		echo "install: cannot install Schemathesis, which needs python3 in the version that .python-version names"
+		failed=1
+	fi
 fi
 
 # rclone can serve S3 since version 1.65. Debian 12 has 1.60, so fall back to conda-forge.

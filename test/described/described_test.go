@@ -48,10 +48,32 @@ func TestIntegersHaveASize(t *testing.T) {
 
 func TestEveryOperationSucceeds(t *testing.T) {
 	require.Long(t)
+	w := newWorld(t)
+	provider := ssotest.Start(t)
+	n := w.initialize(provider)
+	defer w.stop(n)
+
+	w.seed(provider)
+	w.frames()
+	w.liveViews()
+	w.run(removals)
+	w.run(lists)
+	w.operate(n)
+
+	conform.Walk("", conform.Document("api/openapi.json")["paths"], func(path string, operation map[string]any) {
+		if _, ok := w.transport.Succeeded.Load(operation["operationId"]); !ok && operation["responses"] != nil {
+			t.Errorf("%s has no valid successful response: call it in a script", path[1:])
+		}
+	})
+}
+
+// newWorld returns a world with the variables that the scripts begin with.
+func newWorld(t *testing.T) *world {
+	t.Helper()
 	site := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		fmt.Fprint(w, `<!doctype html><title>Tea</title><meta property="og:description" content="Hot"><meta property="og:site_name" content="Shop">`)
 	}))
-	defer site.Close()
+	t.Cleanup(site.Close)
 	var picture bytes.Buffer
 	if err := png.Encode(&picture, image.NewGray(image.Rect(0, 0, 64, 64))); err != nil {
 		t.Fatal(err)
@@ -62,35 +84,30 @@ func TestEveryOperationSucceeds(t *testing.T) {
 		"hash": strings.Repeat("ab", 32), "later": time.Now().Add(time.Hour).UnixMilli(), "scim": map[string]any{"token": strings.Repeat("scim", 12)},
 		"tls": strings.Replace(site.URL, "http", "https", 1), // deliveries fail; a push target only has to be stored
 	}}
+	w.previews, w.examples = true, map[string][]example{}
 	w.mint(auth.Principal{User: "op", Admin: true})
 	w.mint(auth.Principal{User: "bot"})
-	provider := ssotest.Start(t)
-	n := w.initialize(provider)
-	defer w.stop(n)
+	return w
+}
 
+// seed stores data of every kind.
+func (w *world) seed(provider *ssotest.Provider) {
 	w.run(signUp)
 	w.run(lists) // while they are empty
 	w.singleSignOn(provider)
 	w.emailNotices()
 	w.run(accounts)
+	if w.previews {
+		w.run(preview)
+	}
 	w.run(messages)
 	w.files()
 	w.run(integrations)
 	w.encrypted()
 	w.run(moderation)
 	w.run(lists)
-	w.frames()
 	w.accountMail()
 	w.twoFactor()
-	w.run(removals)
-	w.run(lists)
-	w.operate(n)
-
-	conform.Walk("", conform.Document("api/openapi.json")["paths"], func(path string, operation map[string]any) {
-		if _, ok := w.transport.Succeeded.Load(operation["operationId"]); !ok && operation["responses"] != nil {
-			t.Errorf("%s has no valid successful response: call it in a script", path[1:])
-		}
-	})
 }
 
 // initialize starts a node that waits for a cluster, and creates the cluster over HTTP.

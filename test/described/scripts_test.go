@@ -112,6 +112,8 @@ const accounts = `
 	ann PUT addresses/ann@example.org
 	ann PUT devices/${ann.device}/push {"kind":"hook","endpoint":"$tls/push","secret":"$password","notices":true,"locale":"de"}`
 
+const preview = `ann POST previews {"url":"$site/"}`
+
 const messages = `
 	ann PATCH $room {"topic":"Tea","open":true,"listed":true,"retention_ms":8640000000,"invite":"members"}
 	op POST admin/channels/listed {"conv":"room","listed":true}
@@ -119,7 +121,6 @@ const messages = `
 	eve POST $room/join
 	ann POST $room/members {"changes":[{"user":"bot","role":"reader"}]}
 	ann POST $room/members {"changes":[{"user":"bob","role":"admin"}]}
-	ann POST previews {"url":"$site/"}
 	m = ann POST $room/messages {"text":"tea $site/","preview":"$site/","data":{"n":1},"content_type":"text/markdown"}
 	ann GET $room/messages/${m.seq}/reactions
 	ann GET $room/messages/${m.seq}/thread

@@ -41,6 +41,15 @@ type world struct {
 	transport *conform.Transport
 	vars      map[string]any
 	smtp      *emailtest.Server
+	previews  bool                 // the nodes fetch link previews
+	examples  map[string][]example // the scripts' requests, by operation ID
+}
+
+// example is a valid request, as testdata/schemathesis/hooks.py reads it.
+type example struct {
+	URL    string      `json:"url"`
+	Header http.Header `json:"header"`
+	Body   []byte      `json:"body"`
 }
 
 func (w *world) config(id string) node.Config {
@@ -49,6 +58,7 @@ func (w *world) config(id string) node.Config {
 	cfg.Auth.Secret, cfg.Auth.Findable, cfg.Private.Allow, cfg.Zone = secret, "everyone", "yes", "a"
 	cfg.Storage.ReserveBytes, cfg.Cluster.Groups, cfg.Cluster.Replicas = 1<<20, 2, 1
 	cfg.Push.Allow, cfg.Previews.Allow = []string{"127.0.0.1/32"}, []string{"127.0.0.1/32"}
+	cfg.Previews.Enabled = w.previews
 	if w.smtp == nil {
 		w.smtp = emailtest.Start(w, emailtest.Options{})
 	}
@@ -105,23 +115,11 @@ func (w *world) run(script string, headers ...string) {
 	w.Helper()
 	for line := range strings.Lines(strings.TrimSpace(script)) {
 		m := scriptLine.FindStringSubmatch(strings.TrimSpace(line))
-		variable, caller, method, path, body, until := m[1], m[2], m[3], os.Expand(m[4], w.get), os.Expand(m[5], w.get), m[6]
-		if path[0] != '/' {
-			path = "/v1/" + path
-		}
-		header := http.Header{"Idempotency-Key": {uuid.NewString()}}
-		if body != "" {
-			header.Set("Content-Type", "application/json")
-		}
-		if caller != "-" {
-			header.Set("Authorization", "Bearer "+w.get(caller+".token"))
-		}
-		for i := 0; i < len(headers); i += 2 {
-			header.Set(headers[i], headers[i+1])
-		}
+		variable, until := m[1], m[6]
+		request, body := w.prepare(m, headers)
 		wait.Until(w, m[0], func() error {
-			r := must(http.NewRequestWithContext(w.Context(), method, w.url+path, strings.NewReader(body)))
-			r.Header = header
+			r := request.Clone(w.Context())
+			r.Body = must(request.GetBody())
 			status, text := w.send(r)
 			switch {
 			case status == http.StatusServiceUnavailable, status == http.StatusTooManyRequests, status < 400 && !strings.Contains(text, until):
@@ -140,6 +138,42 @@ func (w *world) run(script string, headers ...string) {
 			return nil
 		})
 	}
+}
+
+// rehearse adds a script's requests to the examples without changing anything. It runs only the reads that set a variable.
+func (w *world) rehearse(script string, headers ...string) {
+	w.Helper()
+	for line := range strings.Lines(strings.TrimSpace(script)) {
+		m := scriptLine.FindStringSubmatch(strings.TrimSpace(line))
+		if variable, method := m[1], m[3]; variable != "" && method == http.MethodGet {
+			w.run(line, headers...)
+		} else {
+			w.prepare(m, headers)
+		}
+	}
+}
+
+// prepare builds the request for a match of scriptLine, and adds it to the examples.
+func (w *world) prepare(m, headers []string) (r *http.Request, body string) {
+	w.Helper()
+	caller, method, path, body := m[2], m[3], os.Expand(m[4], w.get), os.Expand(m[5], w.get)
+	if path[0] != '/' {
+		path = "/v1/" + path
+	}
+	r = must(http.NewRequestWithContext(w.Context(), method, w.url+path, strings.NewReader(body)))
+	r.Header.Set("Idempotency-Key", uuid.NewString())
+	if body != "" {
+		r.Header.Set("Content-Type", "application/json")
+	}
+	if caller != "-" {
+		r.Header.Set("Authorization", "Bearer "+w.get(caller+".token"))
+	}
+	for i := 0; i < len(headers); i += 2 {
+		r.Header.Set(headers[i], headers[i+1])
+	}
+	operation := conform.Operation(r)
+	w.examples[operation] = append(w.examples[operation], example{URL: r.URL.String(), Header: r.Header, Body: []byte(body)})
+	return r, body
 }
 
 func (w *world) send(r *http.Request) (status int, body string) {

@@ -3,6 +3,7 @@ package conform
 import (
 	"bytes"
 	"compress/gzip"
+	"encoding/json"
 	"fmt"
 	"io"
 	"mime"
@@ -12,6 +13,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/getkin/kin-openapi/openapi3"
 	"github.com/getkin/kin-openapi/openapi3filter"
 	"github.com/getkin/kin-openapi/routers"
 	"github.com/getkin/kin-openapi/routers/gorillamux"
@@ -104,6 +106,20 @@ func checkResponse(r *http.Request, res *http.Response, body []byte) error {
 		}
 	}
 	return openapi3filter.ValidateResponse(r.Context(), out)
+}
+
+var schemas = sync.OnceValue(func() openapi3.Schemas { return load(Document("api/openapi.json"), true).Components.Schemas })
+
+// Schema validates JSON against a named schema. It is for the data of server-sent events, which OpenAPI 3.0 cannot link to a response.
+func Schema(name string, text []byte) error {
+	var value any
+	if err := json.Unmarshal(text, &value); err != nil {
+		return err
+	}
+	if err := schemas()[name].Value.VisitJSON(value, schemaOptions...); err != nil {
+		return fmt.Errorf("the value violates %s in api/openapi.json: %w\n%.500s", name, err, text)
+	}
+	return nil
 }
 
 // Transport fails a test if the response of a described operation is invalid. Bodies that are not JSON are still streamed.
