@@ -156,4 +156,21 @@ if ! command -v mailpit >/dev/null 2>&1; then
 	fi
 fi
 
+# Debian has no Dart. conda-forge's package omits the SDK's file "version", without which `dart analyze` crashes.
+install_dart() {
+	local prefix=/usr/local/lib/chatnode-test-dart
+	[[ $(id -u) == 0 ]] || return 1
+	if [[ ! -x $prefix/bin/dart ]]; then
+		command -v micromamba >/dev/null 2>&1 && try micromamba create -y -p "$prefix" -c conda-forge 'dart-sdk>=3.12' || return 1
+	fi
+	"$prefix/bin/dart" --version | awk '{print $4}' >"$prefix/version" && ln -sf "$prefix/bin/dart" /usr/local/bin/dart
+}
+if ! command -v dart >/dev/null 2>&1; then
+	echo "install: dart"
+	if ! install_dart; then
+		echo "install: cannot install Dart 3.12 or later, which needs root and micromamba"
+		failed=1
+	fi
+fi
+
 exit "$failed"

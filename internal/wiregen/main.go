@@ -26,6 +26,7 @@ var outputs = map[string]func() ([]byte, error){
 
 	"client/python/src/chatnode/models.py":             pythonModels,
 	"client/kotlin/src/main/kotlin/chatnode/Models.kt": kotlinModels,
+	"client/dart/lib/src/models.dart":                  dartModels,
 }
 
 func main() {
