@@ -178,7 +178,7 @@ final class Relay {
     void forward(List<int> chunk, Socket to) {
       bytes += chunk.length;
       if (bytes <= (bytesPerConnection ?? bytes)) return to.add(chunk);
-      client.destroy();
+      client.close().ignore(); // unlike destroy, this delivers what has been forwarded
     }
 
     void ignore(Object _) {}

@@ -35,7 +35,7 @@ final tests = <String, Future<void> Function()>{
     for (final (status, body) in [('200 OK', '<html>'), ('200 OK', '{}'), ('302 Found', ''), ('403 Forbidden', '{"code":403}'), ('401 Unauthorized', '')]) {
       portal.answer = null;
       final chat = await connect(urls: [portal.url, nodeUrl]);
-      await chat.markRead(conv, 1);
+      await chat.request('GET', ['me']);
       portal.answerWith(status, body, header: 'Location: ${elsewhere.url}/');
       // HttpClient would follow the redirect of a GET request, and a message must not be lost to any of them.
       status.startsWith('302') ? await chat.presence(['ann']) : await chat.say(conv, status);
