@@ -3,7 +3,6 @@ package target
 import (
 	"context"
 	"fmt"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"strconv"
@@ -37,7 +36,7 @@ func (t *Target) copyDataset() (flags []string, _ error) {
 // Command runs a client command of a spawned cluster's binary as an administrator, and returns the command's CPU time.
 func (t *Target) Command(ctx context.Context, args ...string) (time.Duration, error) {
 	cmd := exec.CommandContext(ctx, t.binary, append(args, "--addr", t.Nodes[0].URL)...)
-	cmd.Env = append(os.Environ(), "CHATNODE_TOKEN="+t.Token)
+	cmd.Env = append(environ(), "CHATNODE_TOKEN="+t.Token)
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return 0, fmt.Errorf("chatnode %s: %w: %.2000s", args[0], err, out)
 	}

@@ -37,7 +37,9 @@ func (t *Target) Restore(ctx context.Context) error {
 }
 
 func (t *Target) command(ctx context.Context, args ...string) error {
-	if out, err := exec.CommandContext(ctx, t.binary, args...).CombinedOutput(); err != nil {
+	cmd := exec.CommandContext(ctx, t.binary, args...)
+	cmd.Env = environ()
+	if out, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("chatnode %s: %w: %s", args[0], err, out)
 	}
 	return nil

@@ -142,9 +142,18 @@ func (t *Target) prepareNetwork() (err error) {
 	return err
 }
 
+// environ returns the environment of a spawned cluster's processes. It keeps the user's settings, but not their credentials, which belong to
+// another cluster and would conflict with this one's.
+func environ() []string {
+	return slices.DeleteFunc(os.Environ(), func(variable string) bool {
+		name, _, _ := strings.Cut(variable, "=")
+		return slices.Contains([]string{"CHATNODE_AUTH_SECRET", "CHATNODE_CLUSTER_JOIN_TOKEN", "CHATNODE_TOKEN"}, name)
+	})
+}
+
 // newServer prepares the process and the addresses of a node or front-end on the host at a place.
 func (t *Target) newServer(id string, place int) (*Node, error) {
-	p := &launch.Process{Name: id, Path: t.binary, Log: filepath.Join(t.Dir, id+".log")}
+	p := &launch.Process{Name: id, Path: t.binary, Env: environ(), Log: filepath.Join(t.Dir, id+".log")}
 	host, on := "127.0.0.1", func(do func() error) error { return do() }
 	if t.network != nil {
 		host = t.network.address(place)
@@ -194,7 +203,7 @@ func (t *Target) newNode(place int, verb ...string) (*Node, error) {
 	}
 	if t.spawned.Push {
 		p.Args = append(p.Args, "--push-allow", "127.0.0.1/32")
-		p.Env = append(os.Environ(), "SSL_CERT_FILE="+t.pushCertificateFile())
+		p.Env = append(p.Env, "SSL_CERT_FILE="+t.pushCertificateFile())
 	}
 	p.Args = slices.Concat(p.Args, t.datasetFlags, t.spawned.Args)
 	return n, nil
