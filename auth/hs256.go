@@ -83,7 +83,7 @@ func (s *HS256) Verify(token string, now time.Time) (Principal, error) {
 
 // Mint returns a signed JWT for the principal p. The token is valid for the duration ttl, starting at the time `now`. It
 // does not check that the user exists. To issue a restricted token, set p.Restricted and list the permissions in p.Scopes.
-// With p.Confined alone, the token is a restricted token that has all permissions.
+// With p.Confined alone, the token is a restricted token that has all permissions except [Email].
 func (s *HS256) Mint(p Principal, now time.Time, ttl time.Duration) (string, error) {
 	if !chat.ValidUserID(string(p.User)) {
 		return "", chat.E("mint", chat.Invalid, "the user id must be "+chat.UserIDRule, errUser)

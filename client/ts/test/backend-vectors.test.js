@@ -19,6 +19,12 @@ test("tokens match the vectors", async (t) => {
   }
 });
 
+test("a confined token has the permissions of release 0.8.0 by default", async () => {
+  const token = await new Backend("http://127.0.0.1:7400", { secret: "s".repeat(32) }).token("ann", { confined: true });
+  const claims = JSON.parse(Buffer.from(token.split(".")[1], "base64url").toString());
+  assert.deepEqual(claims.chatnode_can.confined, ["read", "send", "manage", "direct", "profile", "push"]);
+});
+
 test("webhook signatures match the vectors", async (t) => {
   t.mock.timers.enable({ apis: ["Date"], now: now * 1000 });
   for (const { name, secrets, timestamp, signature, body, code } of webhooks) {

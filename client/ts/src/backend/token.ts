@@ -19,6 +19,8 @@ export interface TokenOptions {
 const secretBytesMin = 32;
 const userID = /^[!$&-+.0-9:;<=>@A-Z[\]^_`a-z{|}-]{1,120}$/;
 const permissions: readonly string[] = ["read", "send", "manage", "direct", "profile", "push", "email"] satisfies Permission[];
+// "email" outlasts the token, so a confined token has it only on request.
+const confinedDefault = permissions.filter((name) => name !== "email");
 const utf8 = (text: string) => new TextEncoder().encode(text);
 
 /** Signs JSON Web Tokens with the cluster's auth secret. */
@@ -44,7 +46,7 @@ export class Signer {
       throw new ChatError("invalid", `can must be a list of these permissions: ${permissions.join(", ")}`);
     }
     const now = Math.floor(Date.now() / 1000);
-    const chatnode_can = confined ? { confined: can ?? permissions } : can;
+    const chatnode_can = confined ? { confined: can ?? confinedDefault } : can;
     const claims = { sub: user, iat: now, exp: now + ttl, aud: this.audience, dev: device, scope, chatnode_can };
     // Releases that ignore chatnode_can reject an unknown critical header.
     const header = { alg: "HS256", typ: "JWT", ...(confined && { crit: ["chatnode_confined"], chatnode_confined: true }) };
