@@ -29,7 +29,7 @@ test-services: ## run the short tests of the services, the node and the commands
 test-integration: ## run the race detector, clusters of real processes and the compatibility tests
 	@scripts/test.sh integration
 
-test-web: ## test the web client in Chromium, and the TypeScript SDK
+test-web: ## test the web client in Chromium, and the TypeScript, Python, Kotlin and Dart SDKs
 	@scripts/test.sh web
 
 test-system: ## test with Firefox, WebKit, nginx and injected network, disk and clock faults (needs root)

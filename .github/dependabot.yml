@@ -42,6 +42,18 @@ updates:
     groups:
       expo: {patterns: ["*"]}
 
+  - package-ecosystem: pip
+    directories: [/client/python, /scripts]
+    schedule: {interval: monthly}
+    groups:
+      python: {patterns: ["*"]}
+
+  - package-ecosystem: maven
+    directory: /client/kotlin
+    schedule: {interval: monthly}
+    groups:
+      kotlin: {patterns: ["*"]}
+
   - package-ecosystem: github-actions
     directories: [/, /.github/actions/setup]
     schedule: {interval: monthly}

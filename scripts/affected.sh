@@ -12,7 +12,7 @@ cd "$(dirname "$0")/.."
 # These packages inspect the whole source tree.
 tree_readers=(./test/{arch,docs,stableapi})
 # These read whole directories of pages or scripts. Tests that name a single file are found by that name.
-manual_readers=(./wire ./ws ./test/e2e/{examples,site})
+manual_readers=(./wire ./ws ./test/e2e/{examples,sdks,site})
 javascript_readers=(./client/ts ./internal/wiregen ./web ./web/{bundle,locales} ./test/e2e/{clients,examples,site,typescript,web})
 
 # Each line is "imports PACKAGE PACKAGE", "test-imports PACKAGE PACKAGE", "embeds PACKAGE FILE" or "package PACKAGE".
@@ -51,7 +51,7 @@ classify() {
 	esac
 	case $file in
 	./examples/*) check everything ;; # many suites build and run them
-	./client/testdata/*) check ./client "${javascript_readers[@]}" && mentions client/testdata ;;
+	./client/testdata/*) check ./client ./client/backend ./test/e2e/sdks "${javascript_readers[@]}" && mentions client/testdata ;;
 	*/testdata/*)
 		owner=${file%%/testdata/*}
 		is_package "$owner" && check "$owner" || check everything
@@ -64,6 +64,7 @@ classify() {
 		[[ $file == *_test.go ]] || echo "changed $owner"
 		;;
 	./web/* | ./client/ts/* | ./internal/emoji/*) check javascript "${javascript_readers[@]}" ;;
+	./client/python/* | ./client/kotlin/* | ./client/dart/*) check ./internal/wiregen ./test/e2e/{examples,sdks,web} ;;
 	./site/*) check javascript ./test/e2e/site ;;
 	./docs/* | *.md) check "${manual_readers[@]}" ;;
 	*) [[ $embedders ]] || check everything ;;

@@ -17,9 +17,10 @@ source scripts/steps.sh
 
 export GORACE=atexit_sleep_ms=0
 
-# Every package that is in none of these four lists belongs to the integration tier, so a new
+# Every package that is in none of these five lists belongs to the integration tier, so a new
 # package cannot be left out.
 web_packages=(./test/e2e/{web,typescript,clients,sso,smtp,site})
+sdk_packages=(./test/e2e/sdks) # also in the web tier
 system_packages=(./test/e2e/filetools ./test/e2e/newcomer)
 fault_packages=(./internal/testkit/fault/{clock,disk,faultfs,netlab}) # also in the system tier
 vm_packages=(./test/e2e/vm) # in the extended tier
@@ -128,7 +129,7 @@ concurrent() {
 # integration_packages prints the directories of the integration tier. Of those, concurrent_packages prints the ones that need the race
 # detector, and race_packages the ones that get it in that tier.
 integration_packages() {
-	tags=e2e list ./... | tags=e2e except "${web_packages[@]}" "${system_packages[@]}" "${fault_packages[@]}" "${vm_packages[@]}"
+	tags=e2e list ./... | tags=e2e except "${web_packages[@]}" "${sdk_packages[@]}" "${system_packages[@]}" "${fault_packages[@]}" "${vm_packages[@]}"
 }
 
 concurrent_packages() {
@@ -246,6 +247,7 @@ integration() {
 web() {
 	test_step chromium browser_test -p 2 -parallel 4 -skip "$system_browser_tests|$python_types_test|$attention_test" "${web_packages[@]}"
 	test_step attention browser_test -run "$attention_test" ./test/e2e/web
+	test_step sdks go_test -skip "$python_types_test" "${sdk_packages[@]}"
 }
 
 system() {

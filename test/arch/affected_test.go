@@ -21,6 +21,7 @@ func TestAffectedChecks(t *testing.T) {
 		{"internal/markdown/testdata/inline.json", "./internal/markdown ./test/e2e/web", "binaries"},
 		{"docs/operations/scaling.md", "./test/docs ./test/e2e/site ./bench/plan", "go binaries ./test/e2e/web"},
 		{"web/static/js/new.js", "javascript ./web/bundle ./test/e2e/web", "go ./node"},
+		{"client/dart/lib/new.dart", "./test/e2e/sdks ./internal/wiregen", "go binaries javascript"},
 		{"deleted/package.go", "everything", "go"},
 		{"go.mod", "everything", "./test/arch"},
 	} {

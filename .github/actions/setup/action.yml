@@ -18,7 +18,14 @@ runs:
     - uses: actions/setup-python@v6
       with:
         python-version-file: .python-version
-    - uses: mamba-org/setup-micromamba@v2 # for rclone and Mailpit
+    - uses: actions/setup-java@v5
+      with:
+        distribution: temurin
+        java-version: 25
+    - uses: stCarolas/setup-maven@v5
+      with:
+        maven-version: 3.10.3
+    - uses: mamba-org/setup-micromamba@v2 # for rclone, Mailpit and Dart
       with:
         micromamba-binary-path: /usr/local/bin/micromamba
         init-shell: none
@@ -32,3 +39,4 @@ runs:
           /go/pkg/mod
           ~/.cache/go-build
           ~/.cache/chatnode
+          ~/.m2/repository
