@@ -135,6 +135,10 @@ func (t *trial) offlineStart() {
 	t.proxy.heal()
 	t.converse()
 	t.awaitForgotten("a deleted message", text)
+
+	// Only the list can tell the client that a stored view, which it has not opened since its start, must go.
+	t.setRole(t.archive().conv, t.user, "none")
+	t.awaitForgotten("a closed view of a conversation that the user has left", fmt.Sprint(missedPrefix, missedEntries-1))
 }
 
 // passwordSession renews a session through a lost response and a restart, and then ends it.

@@ -14,6 +14,8 @@ import (
 // missedEntries is more than a cursor can catch up on, so the server resets the view.
 const missedEntries = 210
 
+const missedPrefix = "Missed "
+
 func (t *trial) archive() view { return view{conv: t.name + "-archive"} }
 
 // longAbsence checks that a reset leaves no gap, and that older pages fill the history from there.
@@ -25,7 +27,7 @@ func (t *trial) longAbsence() {
 
 	t.proxy.disconnect()
 	for i := range missedEntries {
-		t.post(archive.conv, object{"text": fmt.Sprint("Missed ", i)})
+		t.post(archive.conv, object{"text": fmt.Sprint(missedPrefix, i)})
 	}
 	t.proxy.heal()
 	t.awaitViews(archive, list)

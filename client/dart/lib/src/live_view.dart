@@ -169,7 +169,9 @@ final class ViewFollower<T extends LiveItem> implements LiveView<T> {
     await for (final event in parseEvents(attempt.read(response))) {
       connection.check(); // one chunk can have several events
       attempt.reportProgress();
-      for (final conversation in event.drop.map((key) => _items[key]).whereType<Conversation>()) {
+      final deleted = event.drop.map((key) => _items[key]).whereType<Conversation>();
+      final left = event.put.whereType<Conversation>().where((item) => item.row.role == 'none');
+      for (final conversation in [...deleted, ...left]) {
         _account.cache.delete((conv: conversation.row.conv, thread: null));
       }
       final cursor = _items.cursor;

@@ -126,7 +126,7 @@ public class LiveView<out T : LiveItem> internal constructor(
     private suspend fun connect(owner: Session, backoff: Backoff) {
         try {
             val (cursor, acknowledged) = synchronized(lock) { copy.cursor to echoes.acknowledged }
-            owner.attempt(address.stream(cursor)) { readStream(it, acknowledged, backoff) }
+            owner.attempt(address.stream(cursor)) { readStream(it, owner, acknowledged, backoff) }
         } catch (e: ChatException) {
             update { status = status.copy(connected = false, connectionError = e) }
             throw e
@@ -139,7 +139,7 @@ public class LiveView<out T : LiveItem> internal constructor(
     }
 
     /** A reset includes the messages that were [acknowledged] before the request, unless a restore has lost them. Either way, their echoes end. */
-    private fun readStream(response: Response, acknowledged: List<UnsentMessage>, backoff: Backoff) {
+    private fun readStream(response: Response, owner: Session, acknowledged: List<UnsentMessage>, backoff: Backoff) {
         if (response.body.contentType()?.subtype != "event-stream") throw IOException("the response is not an event stream; check the URL and any proxy")
         update { status = status.copy(connected = true, connectionError = null) }
         val events = EventReader(response.body.source())
@@ -147,6 +147,7 @@ public class LiveView<out T : LiveItem> internal constructor(
             val data = events.next() ?: throw IOException("the stream has ended")
             val event = decodeOrNull(LiveEvent.serializer(), data) ?: throw IOException("an event is not the JSON that a node sends")
             update {
+                copy.conversationsLostBy(event).forEach { conv -> owner.scope.launch { owner.cache.deleteConversation(conv) } }
                 apply(event)
                 if (event.reset) echoes.forget(acknowledged)
             }
@@ -190,8 +191,9 @@ public class LiveView<out T : LiveItem> internal constructor(
         val result = change()
         val now = System.currentTimeMillis()
         val listed = copy.listed()
-        val current = listed.mapNotNull { it.withoutExpired(now) }
-        nextExpiry.value = current.mapNotNull { it.expiry }.minOrNull()
+        // While the view is connected, the server removes expired messages, because the device's clock may be wrong.
+        val current = if (status.connected) listed else listed.mapNotNull { it.withoutExpired(now) }
+        nextExpiry.value = if (status.connected) null else current.mapNotNull { it.expiry }.minOrNull()
         published.value = status.copy(
             items = select(current),
             hasOlder = copy.floor > 0,

@@ -30,6 +30,11 @@ internal class ViewCache(private val folder: Folder) {
         tolerantly { folder.delete(keyOf(view)) }
     }
 
+    /** Deletes the timeline and the threads of a conversation. */
+    suspend fun deleteConversation(conv: String) {
+        tolerantly { folder.keys().filter { it.startsWith(prefixOf(conv)) }.forEach { folder.delete(it) } }
+    }
+
     suspend fun clear() = folder.clear()
 
     private suspend fun makeRoom(key: String, opened: Boolean) {
@@ -40,7 +45,9 @@ internal class ViewCache(private val folder: Folder) {
         (folder.keys() - recent.toSet() - INDEX_KEY - LIST_KEY).forEach { folder.delete(it) }
     }
 
-    private fun keyOf(view: ViewAddress) = if (view.conv == null) LIST_KEY else "${view.thread} ${view.conv}".encodeUtf8().sha256().hex()
+    private fun keyOf(view: ViewAddress) = if (view.conv == null) LIST_KEY else prefixOf(view.conv) + (view.thread ?: 0)
+
+    private fun prefixOf(conv: String) = conv.encodeUtf8().sha256().hex() + "-"
 
     private suspend fun <T> tolerantly(block: suspend () -> T): T? = try {
         withContext(NonCancellable) { lock.withLock { block() } }

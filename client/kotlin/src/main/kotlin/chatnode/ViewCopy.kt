@@ -56,6 +56,13 @@ internal class ViewCopy {
         requested += page.put.count { it.positionOrNull != null }
     }
 
+    /** Returns the conversations that an event is about to delete, or in which it ends the user's membership. */
+    fun conversationsLostBy(event: LiveEvent): List<String> {
+        val deleted = event.drop.mapNotNull { byKey[it] as? Conversation }
+        val left = event.put.filterIsInstance<Conversation>().filter { it.row.role == "none" }
+        return (deleted + left).map { it.row.conv }
+    }
+
     fun forgetTyping() {
         byKey.values.removeAll { it is Typing }
     }
