@@ -39,6 +39,23 @@ var modelNames = map[string]string{
 	"SetPushTarget": "PushSubscription", "SetPushTarget.keys": "WebPushKeys", "Problem.args": "ProblemArgs", "ChangePage.changes": "ConversationChanges",
 }
 
+// modelDocs replace the descriptions that are missing, or that begin with a name which the SDKs do not use.
+var modelDocs = map[string]string{
+	"ConversationChanges": "The new entries of one conversation.",
+	"ConversationRow":     "One conversation in a user's conversation list.",
+	"Grant":               "The tokens of a password session.",
+	"LastMessage":         "The latest message that the user can see in a conversation's main timeline.",
+	"Me":                  "The caller's identity and rights.",
+	"MemberChange":        "A user and their new role. The role none removes them from the conversation.",
+	"MessageEdit":         "The new content of one of the user's own messages.",
+	"MessageRef":          "A message to forward.",
+	"NewConversation":     "A conversation to create.",
+	"NewMessage":          "A message to send.",
+	"PresenceList":        "The online status of several users.",
+	"ProblemArgs":         "The values that the explanation of an error's reason refers to.",
+	"PushSubscription":    "Where and how a device receives push notifications.",
+}
+
 // omittedFields belong to end-to-end encryption, which these SDKs do not have.
 var omittedFields = []string{"Create.boxes"}
 
@@ -148,7 +165,8 @@ func (r *modelReader) typeOf(path string, s jsonSchema) (modelType, error) {
 }
 
 func (r *modelReader) addModel(path string, s jsonSchema) (modelType, error) {
-	m := &model{name: cmp.Or(modelNames[path], path), doc: s.Description, sent: r.sent}
+	m := &model{name: cmp.Or(modelNames[path], path), sent: r.sent}
+	m.doc = cmp.Or(modelDocs[m.name], s.Description)
 	if strings.Contains(m.name, ".") {
 		return modelType{}, fmt.Errorf("add a name for %s to modelNames", path)
 	}

@@ -258,7 +258,7 @@ final class Conversation implements LiveItem {
   };
 }
 
-/// FeedRow is one conversation in a user's conversation list.
+/// One conversation in a user's conversation list.
 final class ConversationRow {
   const ConversationRow({
     required this.conv,
@@ -483,7 +483,7 @@ final class ConversationRow {
   };
 }
 
-/// A model of the HTTP API.
+/// The tokens of a password session.
 final class Grant {
   const Grant({
     required this.device,
@@ -535,8 +535,7 @@ final class Grant {
   };
 }
 
-/// The last visible message, if the request set last. Omitted if there is none, and for a former member. LastMessage summarizes the latest
-/// message that the user can see in a conversation's main timeline.
+/// The latest message that the user can see in a conversation's main timeline.
 final class LastMessage {
   const LastMessage({
     required this.sender,
@@ -713,7 +712,7 @@ sealed class LiveItem {
   Json toJson();
 }
 
-/// A model of the HTTP API.
+/// The caller's identity and rights.
 final class Me {
   const Me({
     required this.admin,
@@ -770,7 +769,7 @@ final class Me {
   };
 }
 
-/// Change assigns a role to a user. The role none removes the user from the conversation.
+/// A user and their new role. The role none removes them from the conversation.
 final class MemberChange {
   const MemberChange({
     required this.role,
@@ -1016,7 +1015,7 @@ final class Message implements TimelineItem {
   };
 }
 
-/// Edit replaces the text of one of the user's own messages. The server responds with ack.
+/// The new content of one of the user's own messages.
 final class MessageEdit {
   const MessageEdit({
     required this.text,
@@ -1070,7 +1069,7 @@ final class MessageEdit {
   };
 }
 
-/// The message to forward. Use it instead of text. Source identifies a message to forward.
+/// A message to forward.
 final class MessageRef {
   const MessageRef({
     required this.conv,
@@ -1093,7 +1092,7 @@ final class MessageRef {
   };
 }
 
-/// Create creates a conversation. The server responds with ack.
+/// A conversation to create.
 final class NewConversation {
   const NewConversation({
     required this.kind,
@@ -1192,7 +1191,7 @@ final class NewConversation {
   };
 }
 
-/// Send appends a message to a conversation. The server responds with ack.
+/// A message to send.
 final class NewMessage {
   const NewMessage({
     this.after,
@@ -1443,7 +1442,7 @@ final class Presence {
   };
 }
 
-/// Presence reports the online status of users.
+/// The online status of several users.
 final class PresenceList {
   const PresenceList({
     required this.users,
@@ -1527,7 +1526,7 @@ final class Problem {
   };
 }
 
-/// Args holds the values that the explanation of an error's reason refers to.
+/// The values that the explanation of an error's reason refers to.
 final class ProblemArgs {
   const ProblemArgs({
     this.limit = 0,
@@ -1563,7 +1562,7 @@ final class ProblemArgs {
   };
 }
 
-/// A model of the HTTP API.
+/// Where and how a device receives push notifications.
 final class PushSubscription {
   const PushSubscription({
     required this.kind,

@@ -104,13 +104,15 @@ class Conversation(Struct, frozen=True, kw_only=True, omit_defaults=True, repr_o
 
 
 class ConversationChanges(Struct, frozen=True, kw_only=True, omit_defaults=True, repr_omit_defaults=True):
+    """The new entries of one conversation."""
+
     conv: str
     """The conversation ID."""
     entries: tuple[Entry, ...]
 
 
 class ConversationRow(Struct, frozen=True, kw_only=True, omit_defaults=True, repr_omit_defaults=True):
-    """FeedRow is one conversation in a user's conversation list."""
+    """One conversation in a user's conversation list."""
 
     conv: str
     """The conversation ID."""
@@ -264,6 +266,8 @@ class Entry(Struct, frozen=True, kw_only=True, omit_defaults=True, repr_omit_def
 
 
 class Grant(Struct, frozen=True, kw_only=True, omit_defaults=True, repr_omit_defaults=True):
+    """The tokens of a password session."""
+
     device: str
     expires_ms: int
     """When the contact was added, in Unix milliseconds."""
@@ -282,8 +286,7 @@ class Grant(Struct, frozen=True, kw_only=True, omit_defaults=True, repr_omit_def
 
 
 class LastMessage(Struct, frozen=True, kw_only=True, omit_defaults=True, repr_omit_defaults=True):
-    """The last visible message, if the request set last. Omitted if there is none, and for a former member. LastMessage summarizes the latest
-    message that the user can see in a conversation's main timeline."""
+    """The latest message that the user can see in a conversation's main timeline."""
 
     sender: str
     seq: int
@@ -340,6 +343,8 @@ type LiveItem = Conversation | Message | Receipt | SystemMessage | Typing | User
 
 
 class Me(Struct, frozen=True, kw_only=True, omit_defaults=True, repr_omit_defaults=True):
+    """The caller's identity and rights."""
+
     admin: bool
     scopes: tuple[str, ...]
     user: str
@@ -356,7 +361,7 @@ class Me(Struct, frozen=True, kw_only=True, omit_defaults=True, repr_omit_defaul
 
 
 class MemberChange(Struct, frozen=True, kw_only=True, omit_defaults=True, repr_omit_defaults=True):
-    """Change assigns a role to a user. The role none removes the user from the conversation."""
+    """A user and their new role. The role none removes them from the conversation."""
 
     role: str
     user: str
@@ -435,7 +440,7 @@ class Message(Struct, frozen=True, kw_only=True, omit_defaults=True, repr_omit_d
 
 
 class MessageEdit(Struct, frozen=True, kw_only=True, omit_defaults=True, repr_omit_defaults=True):
-    """Edit replaces the text of one of the user's own messages. The server responds with ack."""
+    """The new content of one of the user's own messages."""
 
     text: str
     """At most 99999 characters unless it is encrypted."""
@@ -454,7 +459,7 @@ class MessageEdit(Struct, frozen=True, kw_only=True, omit_defaults=True, repr_om
 
 
 class MessageRef(Struct, frozen=True, kw_only=True, omit_defaults=True, repr_omit_defaults=True):
-    """The message to forward. Use it instead of text. Source identifies a message to forward."""
+    """A message to forward."""
 
     conv: str
     """The conversation ID."""
@@ -462,7 +467,7 @@ class MessageRef(Struct, frozen=True, kw_only=True, omit_defaults=True, repr_omi
 
 
 class NewConversation(Struct, frozen=True, kw_only=True, omit_defaults=True, repr_omit_defaults=True):
-    """Create creates a conversation. The server responds with ack."""
+    """A conversation to create."""
 
     kind: str
     conv: str | None = None
@@ -494,7 +499,7 @@ class NewConversation(Struct, frozen=True, kw_only=True, omit_defaults=True, rep
 
 
 class NewMessage(Struct, frozen=True, kw_only=True, omit_defaults=True, repr_omit_defaults=True):
-    """Send appends a message to a conversation. The server responds with ack."""
+    """A message to send."""
 
     after: str | None = None
     """The ID of an earlier message that must be stored before this one."""
@@ -578,7 +583,7 @@ class Presence(Struct, frozen=True, kw_only=True, omit_defaults=True, repr_omit_
 
 
 class PresenceList(Struct, frozen=True, kw_only=True, omit_defaults=True, repr_omit_defaults=True):
-    """Presence reports the online status of users."""
+    """The online status of several users."""
 
     users: tuple[Presence, ...]
     conv: str = ""
@@ -604,7 +609,7 @@ class Problem(Struct, frozen=True, kw_only=True, omit_defaults=True, repr_omit_d
 
 
 class ProblemArgs(Struct, frozen=True, kw_only=True, omit_defaults=True, repr_omit_defaults=True):
-    """Args holds the values that the explanation of an error's reason refers to."""
+    """The values that the explanation of an error's reason refers to."""
 
     limit: int = 0
     """The limit that was exceeded."""
@@ -617,6 +622,8 @@ class ProblemArgs(Struct, frozen=True, kw_only=True, omit_defaults=True, repr_om
 
 
 class PushSubscription(Struct, frozen=True, kw_only=True, omit_defaults=True, repr_omit_defaults=True):
+    """Where and how a device receives push notifications."""
+
     kind: str
     channel: str | None = None
     """For FCM: the Android notification channel, if its ID is not default. Requires the feature push_app_options."""

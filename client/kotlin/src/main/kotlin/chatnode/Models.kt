@@ -90,7 +90,7 @@ public data class Conversation(
     val peer: String = "",
 ) : LiveItem
 
-/** FeedRow is one conversation in a user's conversation list. */
+/** One conversation in a user's conversation list. */
 @Serializable
 public data class ConversationRow(
     /** The conversation ID. */
@@ -162,6 +162,7 @@ public data class ConversationRow(
     val version: Long = 0,
 )
 
+/** The tokens of a password session. */
 @Serializable
 internal data class Grant(
     val device: String,
@@ -180,10 +181,7 @@ internal data class Grant(
     override fun toString(): String = "Grant(redacted)"
 }
 
-/**
- * The last visible message, if the request set last. Omitted if there is none, and for a former member. LastMessage summarizes the latest
- * message that the user can see in a conversation's main timeline.
- */
+/** The latest message that the user can see in a conversation's main timeline. */
 @Serializable
 public data class LastMessage(
     val sender: String,
@@ -246,6 +244,7 @@ public sealed interface LiveItem {
     public val version: Long
 }
 
+/** The caller's identity and rights. */
 @Serializable
 internal data class Me(
     val admin: Boolean,
@@ -263,7 +262,7 @@ internal data class Me(
     val restricted: Boolean = false,
 )
 
-/** Change assigns a role to a user. The role none removes the user from the conversation. */
+/** A user and their new role. The role none removes them from the conversation. */
 @Serializable
 public data class MemberChange(
     val role: String,
@@ -343,7 +342,7 @@ public data class Message(
     val webhook: WebhookSender? = null,
 ) : TimelineItem
 
-/** Edit replaces the text of one of the user's own messages. The server responds with ack. */
+/** The new content of one of the user's own messages. */
 @Serializable
 public data class MessageEdit(
     /** At most 99999 characters unless it is encrypted. */
@@ -362,7 +361,7 @@ public data class MessageEdit(
     val preview: String? = null,
 )
 
-/** The message to forward. Use it instead of text. Source identifies a message to forward. */
+/** A message to forward. */
 @Serializable
 public data class MessageRef(
     /** The conversation ID. */
@@ -370,7 +369,7 @@ public data class MessageRef(
     val seq: Long,
 )
 
-/** Create creates a conversation. The server responds with ack. */
+/** A conversation to create. */
 @Serializable
 public data class NewConversation(
     val kind: String,
@@ -402,7 +401,7 @@ public data class NewConversation(
     val to: String? = null,
 )
 
-/** Send appends a message to a conversation. The server responds with ack. */
+/** A message to send. */
 @Serializable
 public data class NewMessage(
     /** The ID of an earlier message that must be stored before this one. */
@@ -486,7 +485,7 @@ public data class Presence(
     val stale: Boolean = false,
 )
 
-/** Presence reports the online status of users. */
+/** The online status of several users. */
 @Serializable
 internal data class PresenceList(
     val users: List<Presence>,
@@ -512,7 +511,7 @@ public data class Problem(
     @SerialName("retry_after_ms") val retryAfterMs: Long = 0,
 )
 
-/** Args holds the values that the explanation of an error's reason refers to. */
+/** The values that the explanation of an error's reason refers to. */
 @Serializable
 public data class ProblemArgs(
     /** The limit that was exceeded. */
@@ -525,6 +524,7 @@ public data class ProblemArgs(
     val user: String = "",
 )
 
+/** Where and how a device receives push notifications. */
 @Serializable
 public data class PushSubscription(
     val kind: String,
