@@ -70,6 +70,21 @@ func TestNPMPackagesHaveTheProductVersion(t *testing.T) {
 	}
 }
 
+func TestOtherSDKsHaveTheProductVersion(t *testing.T) {
+	const version = cli.DevelopmentVersion
+	for name, want := range map[string]string{
+		"client/python/pyproject.toml":      `version = "` + strings.Replace(version, "-devel", ".dev0", 1) + `"`,
+		"client/dart/pubspec.yaml":          "version: " + version,
+		"client/kotlin/pom.xml":             "<version>" + version + "</version>",
+		"client/kotlin/conformance/pom.xml": "<version>" + version + "</version>",
+		"docs/guides/kotlin-sdk.md":         "chatnode-client:" + version,
+	} {
+		if !strings.Contains(repositoryFile(t, name), want) {
+			t.Errorf("%s lacks %s, which follows from cli.DevelopmentVersion", name, want)
+		}
+	}
+}
+
 func TestDevelopmentVersionIsNotReleased(t *testing.T) {
 	next, marked := strings.CutSuffix(cli.DevelopmentVersion, "-devel")
 	if !marked || slices.ContainsFunc(recordedReleases(t), func(r release) bool { return r.version == next }) {

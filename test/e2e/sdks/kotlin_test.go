@@ -136,19 +136,3 @@ func TestKotlinGuideExample(t *testing.T) {
 		t.Fatalf("the example printed %q: %v", out, err)
 	}
 }
-
-func TestKotlinHasTheProductVersion(t *testing.T) {
-	read := func(name string) string {
-		text, err := os.ReadFile(filepath.Join(repoRoot, name))
-		if err != nil {
-			t.Fatal(err)
-		}
-		return string(text)
-	}
-	version := regexp.MustCompile(`"version": "(.*)"`).FindStringSubmatch(read("package.json"))[1]
-	for _, name := range []string{"client/kotlin/pom.xml", "client/kotlin/conformance/pom.xml", "docs/guides/kotlin-sdk.md"} {
-		if !strings.Contains(read(name), version) {
-			t.Errorf("%s does not have the version %s of package.json", name, version)
-		}
-	}
-}

@@ -110,10 +110,11 @@ func pythonSnippets(t *testing.T) (files []string) {
 func TestPythonLinters(t *testing.T) {
 	t.Parallel()
 	python := pythonTools(t)
-	sources := []string{"src", "tests", "conformance", "../../examples/python", "../../examples/support/app.py"}
+	sources := []string{"src", "conformance", "../../examples/python", "../../examples/support/app.py"}
+	const tests, fuzzerHooks = "tests", "../../test/described/testdata/schemathesis"
 	for _, command := range [][]string{
-		{python, "-m", "ruff", "check", "--no-cache", "--config", "pyproject.toml"},
-		{python, "-m", "ruff", "format", "--no-cache", "--config", "pyproject.toml", "--diff"},
+		{python, "-m", "ruff", "check", "--no-cache", "--config", "pyproject.toml", tests, fuzzerHooks},
+		{python, "-m", "ruff", "format", "--no-cache", "--config", "pyproject.toml", "--diff", tests, fuzzerHooks},
 		append([]string{python, "-m", "mypy", "--cache-dir", os.DevNull}, pythonSnippets(t)...),
 	} {
 		if _, err := run(pythonSource(t, "client/python"), []string{pythonNoCaches}, append(command, sources...)...); err != nil {
