@@ -30,7 +30,6 @@ func conform(t *testing.T, adapters map[string]string, patience time.Duration) m
 
 // TestConformance takes all SDKs through the suite on one cluster, so that they share its waits.
 func TestConformance(t *testing.T) {
-	t.Parallel()
 	adapters := map[string]string{}
 	for language, build := range map[string]func(*testing.T) map[string]string{"python": pythonAdapters, "kotlin": kotlinAdapters, "dart": dartAdapters} {
 		// In a subtest, a missing tool skips only its own language.
@@ -39,6 +38,7 @@ func TestConformance(t *testing.T) {
 	if len(adapters) == 0 {
 		t.Skip("no SDK has been built")
 	}
+	t.Parallel() // only now, so that the builds have the cores, and the other tests run while the suite waits
 	for name, results := range conform(t, adapters, conformance.DefaultPatience) {
 		var skipped, phoneSteps []string
 		for _, r := range results {
