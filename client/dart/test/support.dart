@@ -176,8 +176,11 @@ final class Relay {
     _sockets.add(node..done.ignore());
     var bytes = 0;
     void forward(List<int> chunk, Socket to) {
+      final left = (bytesPerConnection ?? 1 << 62) - bytes;
+      if (left <= 0) return;
       bytes += chunk.length;
-      if (bytes <= (bytesPerConnection ?? bytes)) return to.add(chunk);
+      if (chunk.length < left) return to.add(chunk);
+      to.add(chunk.sublist(0, left));
       client.close().ignore(); // unlike destroy, this delivers what has been forwarded
     }
 
