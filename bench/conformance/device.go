@@ -18,8 +18,10 @@ import (
 
 // These steps restart the client, and check what it keeps on its device.
 
-// storeWithin is how long a client may take to store a view that has changed.
-const storeWithin = 3 * time.Second
+const (
+	storeWithin     = 3 * time.Second // how long a client may take to store a view that has changed
+	reconnectWithin = 2 * time.Second // the wait after the end of a stream, by the client checklist
+)
 
 // resume restarts the client as the trial's user, and waits until its views are current.
 func (t *trial) resume() {
@@ -111,6 +113,10 @@ func (t *trial) background() {
 	t.canPause = true
 	t.awaitTrue("the client keeps a stream open in the background", func() bool { return t.proxy.openStreams() == 0 })
 	t.say("While the app was in the background")
+	mono.Sleep(t.ctx, reconnectWithin)
+	if t.proxy.openStreams() > 0 {
+		t.failf("the client reconnects in the background")
+	}
 	t.do("resume", nil)
 	t.converse()
 }
