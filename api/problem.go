@@ -47,7 +47,7 @@ func problemOf(err error) wire.Problem {
 	p := wire.Problem{Status: own.Code, Code: chat.Invalid, Detail: "the request is malformed"}
 	switch {
 	case own.Code == http.StatusNotFound:
-		p.Code, p.Detail = chat.NotFound, "unknown URL path; GET /v1/openapi.json lists all routes"
+		p.Code, p.Reason, p.Detail = chat.NotFound, chat.ReasonUnknownRoute, "unknown URL path; GET /v1/openapi.json lists all routes"
 	case own.Code == http.StatusMethodNotAllowed:
 		p.Detail = "this HTTP method is not allowed for this path"
 	case own.Code >= http.StatusInternalServerError:

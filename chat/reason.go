@@ -140,6 +140,7 @@ const (
 	ReasonLastAdmin        Reason = "last_admin"         // Args.User is the last server administrator
 	ReasonReportResolved   Reason = "report_resolved"    // Args.User has already resolved the report
 	ReasonChannelNotPublic Reason = "channel_not_public" // the request requires a public channel, which may also have to be listed
+	ReasonUnknownRoute     Reason = "unknown_route"      // the server has no such URL path, for example because a client's base URL is wrong
 	ReasonNotMappable      Reason = "not_mappable"       // a SCIM group cannot be mapped to a direct or end-to-end encrypted conversation
 )
 

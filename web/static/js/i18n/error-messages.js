@@ -116,6 +116,7 @@ const byReason = {
   not_enough_nodes: ({ limit }) => t("error.notEnoughNodes", { count: limit }),
   last_admin: ({ names }) => t("error.lastAdmin", { name: names[0] }),
   report_resolved: ({ names }) => t("error.reportResolved", { name: names[0] }),
+  unknown_route: () => t("error.unknownRoute"),
   channel_not_public: () => t("error.channelNotPublic"),
   not_mappable: () => t("error.notMappable"),
 };
