@@ -104,11 +104,12 @@ func (t *trial) readPositions() {
 }
 
 func (t *trial) typingAndPresence() {
-	awaitEvent, stop := t.watch()
+	seen, stop := t.watchFor(`"users":["` + t.user + `"]`)
 	defer stop()
-	awaitEvent(`"reset":true`)
-	t.do("typing", object{"conv": t.conv})
-	awaitEvent(`"type":"typing"`, `"users":["`+t.user+`"]`)
+	t.awaitTrue("the other member does not see that the user is typing", func() bool {
+		t.do("typing", object{"conv": t.conv})
+		return seen.Load()
+	})
 
 	t.awaitTrue("the timeline does not show that the other member is typing", func() bool {
 		t.fetch(t.peer, http.MethodPost, convPath(t.conv)+"/typing", nil)

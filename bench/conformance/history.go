@@ -68,7 +68,12 @@ func (t *trial) latePage() {
 		})
 	}
 
-	inPage := t.show(archive).Items[0].Position - 1
+	stored := t.stored(archive)
+	older := len(stored) - len(t.show(archive).Items)
+	if older < 1 {
+		t.failf("the client has loaded all older pages by itself, although the command older asks for one")
+	}
+	inPage := stored[older-1].Position
 	loaded := make(chan error, 1)
 	go func(a *adapter) { loaded <- a.ask(t.ctx, object{"do": "older", "view": archive.name()}, nil) }(t.adapter)
 	t.awaitTrue("the client requests no older page", func() bool { return isClosed(read) })
@@ -79,7 +84,7 @@ func (t *trial) latePage() {
 	close(released)
 	t.awaitTrue("the adapter does not answer the command older", func() bool { return len(loaded) > 0 })
 	t.must(<-loaded)
-	t.awaitTrue("loading an older page adds no items", func() bool { return t.show(archive).Items[0].Position <= inPage })
+	t.awaitTrue("loading an older page adds no items", func() bool { return len(t.show(archive).Items) > len(stored)-older+1 })
 	t.awaitViews(archive)
 
 	for all := len(t.stored(archive)); len(t.show(archive).Items) < all; {

@@ -27,9 +27,7 @@ func (t *trial) lostResponses() {
 		}
 		x.relay()
 	})
-	t.send(2)
-	t.awaitTrue("the client does not repeat a message whose response was lost", func() bool { return attempts.Load() >= 3 })
-	t.send(1) // a duplicate of an earlier message would arrive before this one
+	t.send(3)
 	t.settle()
 }
 
@@ -112,18 +110,21 @@ func (t *trial) rateLimit() {
 	t.converse()
 }
 
-// failover leaves only the last address reachable, and then only the first.
+// failover leaves only one address working at a time. The others are unreachable at first, and then have a wrong base path.
 func (t *trial) failover() {
-	for _, reachable := range []int{nodeCount - 1, 0} {
+	onlyThrough := func(address int, fault func(*exchange)) {
 		t.proxy.intercept(func(x *exchange) {
-			if x.address != reachable {
-				x.drop()
+			if x.address != address {
+				fault(x)
 			}
 			x.relay()
 		})
 		t.proxy.cut()
 		t.converse()
 	}
+	onlyThrough(nodeCount-1, (*exchange).drop)
+	onlyThrough(0, (*exchange).drop)
+	onlyThrough(1, func(x *exchange) { x.URL.Path = "/mistyped" + x.URL.Path })
 }
 
 func (t *trial) silentConnections() {

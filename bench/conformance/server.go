@@ -13,6 +13,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
+	"sync/atomic"
 
 	"github.com/google/uuid"
 
@@ -134,21 +136,22 @@ func (t *trial) stored(v view) []item {
 	return ordered(slices.DeleteFunc(items, func(i item) bool { return i.Position == 0 }))
 }
 
-// watch opens the main timeline as the peer, who is online from then on. The first result waits for an event that contains all the given texts.
-func (t *trial) watch() (awaitEvent func(texts ...string), stop func()) {
-	ctx, cancel := context.WithTimeout(t.ctx, 2*t.patience)
-	t.cleanups = append(t.cleanups, cancel)
-	res := t.open(ctx, t.peer, http.MethodGet, convPath(t.conv)+"/live", nil) //nolint:bodyclose // canceling the context closes it
-	events := bufio.NewReader(res.Body)
-	return func(texts ...string) {
-		for {
+// watchFor opens the main timeline as the peer, who is online until stop. The flag is set by an event that contains a text.
+func (t *trial) watchFor(text string) (seen *atomic.Bool, stop func()) {
+	res := t.open(t.ctx, t.peer, http.MethodGet, convPath(t.conv)+"/live", nil) //nolint:bodyclose // stop closes it
+	seen = new(atomic.Bool)
+	var reader sync.WaitGroup
+	reader.Go(func() {
+		for events := bufio.NewReader(res.Body); !seen.Load(); {
 			event, err := readEvent(events)
 			if err != nil {
-				t.failf("the other member gets no event with %q: %w", texts, err)
-			}
-			if !slices.ContainsFunc(texts, func(text string) bool { return !strings.Contains(event, text) }) {
 				return
 			}
+			seen.Store(strings.Contains(event, text))
 		}
-	}, cancel
+	})
+	return seen, func() {
+		_ = res.Body.Close() // only ends the stream
+		reader.Wait()
+	}
 }

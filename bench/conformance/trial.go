@@ -33,12 +33,11 @@ type trial struct {
 	command  string
 	name     string // begins the IDs of its users and conversations
 
-	dir      string
-	began    time.Time
-	proxy    *proxy
-	adapter  *adapter // nil while it is not running
-	cleanups []func()
-	node     int // the last one that the suite has asked
+	dir     string
+	began   time.Time
+	proxy   *proxy
+	adapter *adapter // nil while it is not running
+	node    int      // the last one that the suite has asked
 
 	user, peer string   // the client's user, and the other member, whom the suite plays
 	token      string   // in the user's token file
@@ -100,9 +99,6 @@ func (t *trial) prepare() {
 
 func (t *trial) close() {
 	t.kill()
-	for _, cleanup := range t.cleanups {
-		cleanup()
-	}
 	if t.proxy != nil {
 		t.proxy.close()
 	}
