@@ -72,6 +72,18 @@ final tests = <String, Future<void> Function()>{
     await thrown<SignedOutException>(chat.conversations);
   },
 
+  'signing out after a revocation deletes the outbox': () async {
+    final user = await register();
+    final store = await expiredSession(user);
+    final session = jsonDecode((await store.read('session'))!) as Map<String, Object?>;
+    await (await connect()).request('POST', ['logout'], body: {'refresh_token': session['refresh_token']});
+    await store.write('$user/outbox/000000000001/tea', 'a draft');
+    final chat = await connectSession(store: store);
+    await thrown<SignedOutException>(() => chat.request('GET', ['me']));
+    expect(await chat.signOut(), true);
+    expect((await store.keys()).toList(), <String>[]);
+  },
+
   'a revoked session ends the views and deletes them, and its outbox waits for the same user': () async {
     final (user, other) = (await register(), await register());
     final store = await expiredSession(user);

@@ -6,7 +6,7 @@ import pytest
 from conftest import URL, backend, group, set_role, texts
 
 from chatnode import ChatClient, ChatError, FileStore, MemoryStore, RejectedError, SignedOutError, Store, _outbox
-from chatnode.models import NewMessage
+from chatnode.models import NewMessage, Problem
 
 
 def leave_unsent(offline: str, user: ChatClient, store: Store, conv: str, *messages: str) -> None:
@@ -112,3 +112,12 @@ def test_send_fails_if_the_message_is_not_stored(conv: str, offline: str, monkey
     with pytest.raises(ChatError, match="limit of 1 "):
         client.send(conv, "one too many")
     client.close(timeout=0)
+
+
+def test_signing_out_reports_that_it_cannot_find_the_data() -> None:
+    with ChatClient(URL, "an-expired-token") as client, pytest.raises(ChatError, match="nothing was deleted"):
+        client.sign_out()
+
+
+def test_a_canceled_request_is_not_a_rejection() -> None:
+    assert RejectedError(Problem(type="", title="", status=499, code="canceled")).retryable

@@ -37,9 +37,10 @@ final class Account {
 
   /// Deletes the user's data, and revokes their credentials. Both are in the store's queue when this returns, ahead of any later sign-in.
   Future<bool> signOut() async {
+    final isRevoked = !credentials.scope.isActive;
     scope.cancel(const SignedOutException());
     final cleared = _store.clear();
-    final revoked = credentials.revoke();
+    final revoked = isRevoked ? Future.value(true) : credentials.revoke();
     await Future.wait([cleared, revoked]);
     return revoked;
   }

@@ -36,6 +36,7 @@ final class ChatClient {
   final _views = <ViewFollower<LiveItem>>{};
   final _sinceTyping = <String, Stopwatch>{}; // by conversation
   Account? _signedIn;
+  Account? _latest; // outlives a session that the server has ended, so that signing out still deletes its outbox
   bool _isPaused = false;
 
   /// Opens a client for a [user] of your own backend. It needs no network.
@@ -96,7 +97,9 @@ final class ChatClient {
     // The record keeps the queue from waiting for the network.
     final (revoked,) = await _accountChanges.run(() async {
       _scope.check();
-      return (_signedIn?.signOut(),);
+      final account = _latest;
+      _latest = null;
+      return (account?.signOut(),);
     });
     return await revoked ?? true;
   }
@@ -104,7 +107,7 @@ final class ChatClient {
   Future<void> _adopt(Credentials credentials) async {
     final account = await Account.open(_transport, credentials, _store);
     void publishUnsent() => _unsent.value = List.unmodifiable(account.outbox.entries);
-    _signedIn = account;
+    _signedIn = _latest = account;
     _user.value = credentials.user;
     account.outbox.listeners.add(publishUnsent);
     publishUnsent();

@@ -57,6 +57,8 @@ final class Outbox {
 
   /// The server recognizes a repeated message for seven days.
   static const _ageMax = Duration(days: 6);
+  static const _messagesMax = 10000;
+  static const _full = RejectedException('too_large', 'the outbox has its maximum of $_messagesMax messages; wait, or discard rejected ones', status: 413);
   static const _deliveredMax = 1000;
   static const _expired = RejectedException('expired', 'the message has waited for more than six days; retry or discard it', status: 410);
   static const _corrupt = RejectedException('corrupt', 'the stored message is unreadable; discard it', status: 400);
@@ -101,7 +103,9 @@ final class Outbox {
     }
   }
 
-  Future<OutgoingMessage> add(String conv, NewMessage message) async {
+  Future<OutgoingMessage> add(String conv, NewMessage message) async => _entries.length < _messagesMax ? _append(conv, message) : throw _full;
+
+  Future<OutgoingMessage> _append(String conv, NewMessage message) async {
     _scope.check();
     pathSegment(conv);
     final key = '${'${++_lastNumber}'.padLeft(12, '0')}/$conv';
@@ -127,7 +131,7 @@ final class Outbox {
 
   /// Moves a rejected message to the end, with a new ID. Returns null if it is not, or no longer, a rejected message of this outbox.
   Future<OutgoingMessage?> retry(OutgoingMessage rejected) => _resolve(rejected, () async {
-    final entry = await add(rejected.conv, rejected.message);
+    final entry = await _append(rejected.conv, rejected.message);
     _store.delete(rejected._key).ignore(); // otherwise it returns as a rejected message after a restart
     return entry;
   });

@@ -76,7 +76,7 @@ final class Transport {
         scope.check();
         if (token != null && error is RejectedException && error.status == HttpStatus.unauthorized) {
           tokens!.invalidate(token);
-        } else if (!_isTemporary(error)) {
+        } else if (!_isTemporary(error) && !(_isMisaddressed(error) && patience == null)) {
           rethrow;
         }
         failure = error;
@@ -121,7 +121,7 @@ final class Transport {
       if (error case ArgumentError() || JsonUnsupportedObjectError() || FileSystemException()) rethrow; // the caller's arguments or local file
       final failure = error is ChatException ? error : UnreachableException('the request to ${_nodes[index]} failed: $error');
       // Concurrent failures on one node must not skip the next one.
-      if (_isTemporary(failure) && _current == index) _current = (index + 1) % _nodes.length;
+      if ((_isTemporary(failure) || _isMisaddressed(failure)) && _current == index) _current = (index + 1) % _nodes.length;
       throw failure;
     } finally {
       scope.cancel();
@@ -142,6 +142,9 @@ final class Transport {
   }
 
   static bool _isTemporary(ChatException error) => error is UnreachableException || error is RejectedException && error.isTemporary;
+
+  /// A wrong base URL says nothing about a message, a view or a session, so those wait for another node or a corrected URL.
+  static bool _isMisaddressed(ChatException error) => error is RejectedException && error.reason == 'unknown_route';
 
   /// The error omits the URL, because it may contain a password.
   static Uri _parseUrl(String text) {

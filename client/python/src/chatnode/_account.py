@@ -104,11 +104,12 @@ class Account:
             with suppress(ChatError, TimeoutError):
                 async with asyncio.timeout(_SIGN_OUT_SECONDS):
                     await self.set_push("DELETE", None)
+        if not credentials.user:
+            raise ChatError("invalid", "nothing was deleted, because the server has not named the token's user; pass user to the client")
         credentials.end(SignedOutError("the user has signed out"))
-        if credentials.user:
-            keys = Namespace(self._store, credentials.user)
-            for key in keys.keys(""):
-                keys.delete(key)
+        keys = Namespace(self._store, credentials.user)
+        for key in keys.keys(""):
+            keys.delete(key)
         if isinstance(credentials, Session):
             self._store.delete(SESSION_KEY)
             await self._revoke(credentials)

@@ -114,7 +114,7 @@ class AsyncChatClient:
     async def send(self, conv: str, message: str | NewMessage, *, key: str | None = None) -> AsyncDelivery:
         """Stores a message in the outbox, which sends it. Within seven days, all calls with the same key and message send it only once."""
         outbox = await self._account.outbox()
-        id = idempotency_key(key and f"{self.user}/{conv}/{key}")
+        id = idempotency_key(None if key is None else f"{self.user}/{conv}/{key}")
         return outbox.add(conv, NewMessage(text=message) if isinstance(message, str) else message, id)
 
     def stream(self, conv: str, message: NewMessage | None = None, *, key: str | None = None) -> AsyncStream:

@@ -160,7 +160,9 @@ class Session(Credentials):
             grant = await self._transport.send(call, json_of(Grant))
         except RejectedError as error:
             self.end(SignedOutError(f"the session has ended; sign in again ({error.detail})"))
-            self._store.delete(SESSION_KEY)
+            stored = self.stored_grant(self._store)
+            if stored and stored.device == self.device:  # another process may have signed in since
+                self._store.delete(SESSION_KEY)
             return
         try:
             self._store.write(SESSION_KEY, encode(grant))

@@ -4,6 +4,8 @@ from http import HTTPStatus
 
 from .models import Problem
 
+_TEMPORARY_STATUSES = (408, 429, 499)  # those below 500
+
 
 class ChatError(Exception):
     """The base of all errors. The SDK raises it directly for a bad argument, with the code `invalid`."""
@@ -30,7 +32,7 @@ class RejectedError(ChatError):
         self.args = (problem,)  # pickle calls the constructor with these, for example in a task queue
         self.problem = problem
         self.status, self.reason, self.detail = problem.status, problem.reason, problem.detail
-        self.retryable = self.status >= HTTPStatus.INTERNAL_SERVER_ERROR or self.status in (HTTPStatus.REQUEST_TIMEOUT, HTTPStatus.TOO_MANY_REQUESTS)
+        self.retryable = self.status >= HTTPStatus.INTERNAL_SERVER_ERROR or self.status in _TEMPORARY_STATUSES
         self.retry_after = problem.retry_after_ms / 1000
 
 

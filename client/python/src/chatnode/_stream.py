@@ -41,7 +41,7 @@ class AsyncStream:
 
     async def __aenter__(self) -> Self:
         await self._ready()
-        if self._key:  # the first message must be the same in every attempt, so it has no text
+        if self._key is not None:  # the first message must be the same in every attempt, so it has no text
             ack = await self._send(self._beginning(None), f"{self._credentials.user}/{self._conv}/{self._key}")
             self.finished = ack.dup and not await self._is_unfinished()
         if not self.finished:

@@ -105,7 +105,7 @@ class Transport:
                     if not renewed:  # tokens expire routinely, so the first rejection needs no delay
                         renewed = True
                         continue
-                elif not error.retryable:
+                elif not (error.retryable or (_is_misaddressed(error) and call.patience == FOREVER)):
                     raise
                 backoff = min(_BACKOFF_MIN_SECONDS * 2 ** min(call.failures, 10), _BACKOFF_MAX_SECONDS)
                 delay = max(error.retry_after, backoff * random.uniform(0.5, 1))
@@ -139,7 +139,7 @@ class Transport:
             self._leave(index)
             raise UnreachableError(f"unexpected response from {node}; check that it is a chatnode server: {cause}") from cause
         except ChatError as error:
-            if error.retryable:
+            if error.retryable or _is_misaddressed(error):
                 self._leave(index)
             raise
 
@@ -160,6 +160,11 @@ class Transport:
         http, self._http = self._http, None
         if http and self._loop is asyncio.get_running_loop():
             await http.aclose()
+
+
+def _is_misaddressed(error: ChatError) -> bool:
+    """A wrong base URL says nothing about a message, a view or a session, so those wait for another node or a corrected URL."""
+    return isinstance(error, RejectedError) and error.reason == "unknown_route"
 
 
 async def _failure(node: str, response: httpx.Response) -> ChatError:

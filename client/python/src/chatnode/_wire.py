@@ -57,7 +57,7 @@ def _escape(segment: str) -> str:
 
 def idempotency_key(name: str | None = None) -> str:
     """Returns a random UUID, or always the same one for a name."""
-    return str(uuid.uuid5(uuid.NAMESPACE_URL, name) if name else uuid.uuid4())
+    return str(uuid.uuid5(uuid.NAMESPACE_URL, str(name)) if name is not None else uuid.uuid4())
 
 
 class EventParser:

@@ -80,7 +80,7 @@ internal class RefreshedTokens(@Volatile private var grant: Grant, private val s
             try {
                 transport.exchange(request, null) { it.decode(Grant.serializer()) }
             } catch (e: RejectedException) {
-                throw if (e.isTemporary) e else SignedOutException("the session has ended; sign in again", e)
+                throw if (e.isTemporary || e.isMisaddressed) e else SignedOutException("the session has ended; sign in again", e)
             }
         }
         transport.retrying(persistent = true) { save() }

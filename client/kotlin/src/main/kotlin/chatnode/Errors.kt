@@ -2,7 +2,7 @@ package chatnode
 
 /** A failure of the client. Base error handling on the subclass or on [code], because the message can change. */
 public sealed class ChatException(
-    /** The server's error code, or `unreachable`, `store` or `closed`. */
+    /** The server's error code, or `unavailable`, `store` or `canceled`. */
     public val code: String,
     message: String,
     cause: Throwable? = null,
@@ -18,7 +18,7 @@ public class RejectedException(public val problem: Problem) : ChatException(prob
 }
 
 /** No node has answered. A write may still have been applied. */
-public class UnreachableException(message: String, cause: Throwable? = null) : ChatException("unreachable", message, cause)
+public class UnreachableException(message: String, cause: Throwable? = null) : ChatException("unavailable", message, cause)
 
 /** No user is signed in, or their session has ended. */
 public class SignedOutException(message: String, cause: Throwable? = null) : ChatException("unauthenticated", message, cause)
@@ -27,7 +27,7 @@ public class SignedOutException(message: String, cause: Throwable? = null) : Cha
 public class StoreException(message: String, cause: Throwable? = null) : ChatException("store", message, cause)
 
 /** The client has been closed. */
-public class ClosedException : ChatException("closed", "the client is closed; create a new one")
+public class ClosedException : ChatException("canceled", "the client is closed; create a new one")
 
 /** The statuses below 500 after which the same request can succeed. */
 private val temporaryStatuses = setOf(408, 429, 499)
@@ -38,6 +38,9 @@ internal val ChatException.isTemporary: Boolean
         is UnreachableException, is StoreException -> true
         is SignedOutException, is ClosedException -> false
     }
+
+/** A wrong base URL says nothing about a message, a view or a session, so those wait for another node or a corrected URL. */
+internal val ChatException.isMisaddressed: Boolean get() = this is RejectedException && reason == "unknown_route"
 
 internal val ChatException.needsNewToken: Boolean get() = this is RejectedException && status == 401
 

@@ -102,7 +102,8 @@ internal class Transport(urls: List<String>, template: OkHttpClient?) {
                 return attempt(backoff)
             } catch (e: ChatException) {
                 val demanded = ((e as? RejectedException)?.problem?.retryAfterMs ?: 0).milliseconds
-                val repeats = if (persistent) e.isTemporary || e.needsNewToken else e.isTemporary && backoff.elapsed + demanded < callPatience
+                val mayPass = e.isTemporary || e.needsNewToken || e.isMisaddressed
+                val repeats = if (persistent) mayPass else e.isTemporary && backoff.elapsed + demanded < callPatience
                 if (!repeats) throw e
                 delay(demanded)
                 withTimeoutOrNull(backoff.nextDelay()) { wakeups.first { it != wakeup } }
@@ -122,7 +123,7 @@ internal class Transport(urls: List<String>, template: OkHttpClient?) {
         try {
             return execute(request.toOkHttp(nodes[index], access), read)
         } catch (e: ChatException) {
-            if (e.isTemporary) current.compareAndSet(index, (index + 1) % nodes.size)
+            if (e.isTemporary || e.isMisaddressed) current.compareAndSet(index, (index + 1) % nodes.size)
             throw e
         }
     }

@@ -39,8 +39,8 @@ internal class ViewCopy {
             byKey.clear()
             floor = 0
             requested = 0
-            generation++
         }
+        if (event.reset || event.drop.isNotEmpty()) generation++ // an older page could bring a dropped item back
         merge(event)
         if (event.floor > 0) removeBelow(event.floor)
         cursor = event.cursor

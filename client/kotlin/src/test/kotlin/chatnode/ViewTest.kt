@@ -34,6 +34,14 @@ class ViewTest {
     }
 
     @Test
+    fun `a drop outdates the page that is being loaded`() {
+        val copy = ViewCopy()
+        val generation = copy.generation
+        copy.apply(event(emptyList()).copy(drop = listOf("conversation:tea")))
+        assertNotEquals(generation, copy.generation)
+    }
+
+    @Test
     fun `the stored items have a matching floor, their names and no typing`() {
         val copy = ViewCopy()
         val ann = User(key = "user:ann", name = "Ann", user = "ann", version = 0)
