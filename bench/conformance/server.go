@@ -138,7 +138,7 @@ func (t *trial) stored(v view) []item {
 
 // watchFor opens the main timeline as the peer, who is online until stop. The flag is set by an event that contains a text.
 func (t *trial) watchFor(text string) (seen *atomic.Bool, stop func()) {
-	res := t.open(t.ctx, t.peer, http.MethodGet, convPath(t.conv)+"/live", nil) //nolint:bodyclose // stop closes it
+	res := t.open(t.ctx, t.peer, http.MethodGet, convPath(t.conv)+"/live", nil)
 	seen = new(atomic.Bool)
 	var reader sync.WaitGroup
 	reader.Go(func() {
