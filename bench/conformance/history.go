@@ -140,25 +140,31 @@ func (t *trial) removal() {
 }
 
 // killedNode kills the node behind all of the client's addresses while it sends. The addresses then answer as a load balancer does: with an
-// error page at first, and later from the other nodes.
+// error page at first, and later from the other nodes. Each route gets that page, because a single one could hit a message that has arrived.
 func (t *trial) killedNode() {
 	nodes := t.cluster.URLs()
-	t.proxy.route(nodes[0])
-	t.proxy.cut()
-	t.converse()
+	var failedPaths sync.Map
 	t.proxy.intercept(func(x *exchange) {
+		if _, failed := failedPaths.Load(x.URL.Path); failed {
+			x.address = 1 + x.address%(nodeCount-1)
+		} else {
+			x.address = 0
+		}
 		res := x.forward()
-		if res.StatusCode == http.StatusBadGateway {
-			x.proxy.route(nodes[1:]...)
+		if res.StatusCode == http.StatusBadGateway && x.Context().Err() == nil {
+			failedPaths.Store(x.URL.Path, true)
 		}
 		x.respond(res)
 	})
+	t.proxy.cut()
+	t.converse()
 
 	t.must(t.all.together(func() error { return nil })) // so that all clients are sending at the next call
 	t.send(5)
 	t.must(t.all.together(t.cluster.Nodes[0].Kill))
 	t.send(2)
 	t.converse()
+	t.proxy.route(nodes[1:]...)
 }
 
 // restore replaces the cluster with an earlier backup, whose new messages reuse the sequence numbers of lost ones.
