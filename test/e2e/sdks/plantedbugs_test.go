@@ -66,6 +66,7 @@ func TestStepsCatchPlantedBugs(t *testing.T) {
 	require.Extended(t)
 	b := installedDart(t)
 	dir := filepath.Join(b.dir, "buggy")
+	defer os.RemoveAll(dir) // the shared directory outlives this test, which may be repeated
 	if err := os.CopyFS(dir, os.DirFS(filepath.Join(repoRoot, "client/dart"))); err != nil {
 		t.Fatal(err)
 	}
