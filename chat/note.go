@@ -26,6 +26,8 @@ type Note struct {
 	Buttons    []Button // if not nil, replaces the message's buttons; see [Entry.Buttons]
 	PollClosed bool     // the message is a poll that has been closed
 
+	Call *CallSummary // the outcome of the call that the message records; nil until the call has ended
+
 	// The remaining fields describe the latest edit. [Entry.Content] combines them with the message.
 	ContentType string // if not empty, replaces the message's content type
 	Data        Data   // if not empty, replaces the message's custom data
@@ -81,13 +83,13 @@ func (n *Note) Apply(e *Entry, self UserID) {
 		if !e.Erased() && !s.AsSent { // an erased edit is always followed by a later edit or the deletion
 			n.Text, n.Edit, n.EditedMS = e.Body.Text, e.Seq, e.TimeMS
 			n.ContentType, n.Data, n.More, n.Streamed = e.Body.ContentType, s.Data, s.More, s.Streamed
-			n.Buttons = s.Buttons
+			n.Buttons, n.Call = s.Buttons, s.Call
 		}
 	case Redact:
 		n.Text, n.Edit, n.EditedMS, n.Erased = "", 0, 0, true
 		n.Reactions, n.Own, n.OwnOthers, n.Preview = nil, "", nil, nil
 		n.ContentType, n.Data, n.More, n.Streamed = "", "", false, false
-		n.Buttons, n.PollClosed = nil, false
+		n.Buttons, n.PollClosed, n.Call = nil, false, nil
 	case React:
 		n.Reactions = ReplaceReaction(n.Reactions, e.Body.Title, e.Body.Text)
 		if e.Sender == self {

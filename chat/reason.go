@@ -119,6 +119,15 @@ const (
 	ReasonScheduleMissed  Reason = "schedule_missed"   // an outage or a restore kept the message from being sent
 )
 
+// Reasons that concern calls.
+const (
+	ReasonCallFull              Reason = "call_full"               // the call has reached its limit of Args.Limit participants
+	ReasonCallEnded             Reason = "call_ended"              // the call has ended
+	ReasonCallAnsweredElsewhere Reason = "call_answered_elsewhere" // the user is in the call on another device
+	ReasonCallSeatLost          Reason = "call_seat_lost"          // the call continues, but the device no longer has its seat
+	ReasonCallsDisabled         Reason = "calls_disabled"          // the operator has not enabled calls
+)
+
 // Reasons that concern files and search.
 const (
 	ReasonFileTooLarge         Reason = "file_too_large"         // the file is larger than Args.Limit bytes

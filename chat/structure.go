@@ -29,6 +29,8 @@ type Structure struct {
 
 	Webhook *WebhookAuthor `json:"webhook"` // the incoming webhook that posted the message; nil for other messages
 
+	Call *CallSummary `json:"call,omitempty"` // set if the message records a call; see [Entry.CallSummary]
+
 	// OriginalTimeMS is the time at which an imported message was written, if it was appended after newer entries. Otherwise it is 0.
 	OriginalTimeMS int64 `json:"original_time,omitempty"`
 }

@@ -220,6 +220,7 @@ var levelFeatures = map[Level][]FeatureArea{
 			"[answers by email](../guides/support-desk.md#answers-by-email) for visitors",
 			"button presses that appear as a [visitor's answer](../guides/script-tag.md#tickets-and-group-chats)",
 			"admins can close other users' [polls](../guides/buttons-and-polls.md#polls)",
+			"voice and video calls",
 		}},
 		{"Integrations", []string{"retries of messages whose [labels](../guides/before-send-webhook.md#buttons-and-polls) a webhook rewrites differently each time"}},
 		{"Migration", []string{"importing [profile pictures](migrate-from-slack.md#profile-pictures)"}},

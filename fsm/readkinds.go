@@ -70,6 +70,7 @@ const (
 	QueryEmailLimiter    = 110 // service/email
 	QueryOpening         = 111
 	QueryReacted         = 120
+	QueryCall            = 121
 	QueryChanges         = 220 // fsm/changes
 	QueryChangeEnds      = 221 // fsm/changes
 	QueryChangeBacklog   = 222 // fsm/changes

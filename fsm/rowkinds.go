@@ -19,6 +19,8 @@ var (
 	reverts      = exempt("it grants no access and sends no data, so it returns to its state at the restore point")
 	oldCluster   = exempt("its secret is valid only for the ID of the old cluster")
 	notRestored  = exempt("a restored cluster starts without it")
+	inCall       = exempt("it has only IDs and times, and is deleted when its call ends, which is within a day")
+	callEnds     = exempt("a restore frees all of its seats, which ends the call")
 )
 
 // The usual ways to find the slot of a row; see also [spread].
@@ -166,6 +168,8 @@ var (
 	AreaSummary = area(0x0f, placed, kinds{{0, Level3, Nobody, none, none, derived}})
 	// The channels in the channel directory: place
 	AreaListing = area(0x15, placed, kinds{{0, Level4, Nobody, none, none, repeated("settings")}})
+	// Active calls: place
+	AreaCall = area(0x58, placed, kinds{{0, Level9, UserInValue, inCall, inCall, callEnds}})
 	// The change index: slot ‖ padding ‖ offset
 	AreaChange = area(0x12, slotted, kinds{{0, Level4, Nobody, none, none, derived}})
 	// Cluster webhooks: place

@@ -69,6 +69,15 @@ var (
 	TagRestLists             = declare(252, Level6, wholeGroup, local)
 )
 
+// Calls; see fsm/conv.
+var (
+	TagJoinCall   = declare(780, Level9, keyed, overwritesSubjects(ByKey)) // only the start of a call leaves an entry with its ID
+	TagLeaveCall  = declare(781, Level9, keyed, overwritesSubjects(ByCommand))
+	TagHostCall   = declare(782, Level9, keyed, versioned)
+	TagRenewCall  = declare(783, Level9, keyed, advances)
+	TagExpireCall = declare(784, Level9, keyed, local)
+)
+
 // Users; see fsm/user.
 var (
 	TagPushCursor       = declare(202, Level2, wholeGroup, advances)

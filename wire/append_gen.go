@@ -1312,6 +1312,10 @@ func appendNote(dst []byte, v *chat.Note) []byte {
 		dst = append(dst, `,"poll_closed":`...)
 		dst = strconv.AppendBool(dst, v.PollClosed)
 	}
+	if v.Call != nil {
+		dst = append(dst, `,"call":`...)
+		dst = braces(appendCallSummary(dst, &*v.Call), len(dst))
+	}
 	return dst
 }
 
@@ -1737,6 +1741,22 @@ func appendReaction(dst []byte, v *chat.Reaction) []byte {
 	return dst
 }
 
+func appendCallSummary(dst []byte, v *chat.CallSummary) []byte {
+	if v.Video {
+		dst = append(dst, `,"video":`...)
+		dst = strconv.AppendBool(dst, v.Video)
+	}
+	if v.Outcome != "" {
+		dst = append(dst, `,"outcome":`...)
+		dst = AppendString(dst, string(v.Outcome))
+	}
+	if v.DurationMS != 0 {
+		dst = append(dst, `,"duration_ms":`...)
+		dst = strconv.AppendUint(dst, uint64(v.DurationMS), 10)
+	}
+	return dst
+}
+
 func appendMember(dst []byte, v *chat.Member) []byte {
 	dst = append(dst, `,"user":`...)
 	dst = AppendString(dst, string(v.User))
@@ -1898,6 +1918,10 @@ func appendFeedRow(dst []byte, v *FeedRow) []byte {
 		dst = append(dst, `,"excluded":`...)
 		dst = strconv.AppendBool(dst, v.Excluded)
 	}
+	if v.Call != nil {
+		dst = append(dst, `,"call":`...)
+		dst = braces(appendCall(dst, &*v.Call), len(dst))
+	}
 	return dst
 }
 
@@ -2047,11 +2071,57 @@ func appendLastMessage(dst []byte, v *LastMessage) []byte {
 	return dst
 }
 
+func appendCall(dst []byte, v *chat.Call) []byte {
+	dst = append(dst, `,"id":`...)
+	dst = strconv.AppendUint(dst, uint64(v.ID), 10)
+	dst = append(dst, `,"caller":`...)
+	dst = AppendString(dst, string(v.Caller))
+	if v.Video {
+		dst = append(dst, `,"video":`...)
+		dst = strconv.AppendBool(dst, v.Video)
+	}
+	dst = append(dst, `,"started":`...)
+	dst = strconv.AppendUint(dst, uint64(v.StartedMS), 10)
+	if v.RingUntilMS != 0 {
+		dst = append(dst, `,"ring_until":`...)
+		dst = strconv.AppendUint(dst, uint64(v.RingUntilMS), 10)
+	}
+	if v.AnsweredMS != 0 {
+		dst = append(dst, `,"answered":`...)
+		dst = strconv.AppendUint(dst, uint64(v.AnsweredMS), 10)
+	}
+	dst = append(dst, `,"epoch":`...)
+	dst = strconv.AppendUint(dst, uint64(v.Epoch), 10)
+	dst = append(dst, `,"seats":`...)
+	dst = append(dst, '[')
+	for items := v.Seats; len(items) > 0; items = items[1:] {
+		dst = append(braces(appendCallSeat(dst, &items[0]), len(dst)), ',')
+	}
+	dst = closeList(dst)
+	if len(v.Declined) > 0 {
+		dst = append(dst, `,"declined":`...)
+		dst = append(dst, '[')
+		for items := v.Declined; len(items) > 0; items = items[1:] {
+			dst = append(AppendString(dst, string(items[0])), ',')
+		}
+		dst = closeList(dst)
+	}
+	return dst
+}
+
 func appendSpan(dst []byte, v *chat.Span) []byte {
 	dst = append(dst, `,"from":`...)
 	dst = strconv.AppendUint(dst, uint64(v.From), 10)
 	dst = append(dst, `,"to":`...)
 	dst = strconv.AppendUint(dst, uint64(v.To), 10)
+	return dst
+}
+
+func appendCallSeat(dst []byte, v *chat.CallSeat) []byte {
+	dst = append(dst, `,"seat":`...)
+	dst = strconv.AppendUint(dst, uint64(v.Seat), 10)
+	dst = append(dst, `,"user":`...)
+	dst = AppendString(dst, string(v.User))
 	return dst
 }
 

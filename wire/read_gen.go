@@ -468,6 +468,11 @@ func (d *Decoder) readNote(name string, v *chat.Note) {
 			if o.once(d, fPollClosed) {
 				v.PollClosed = d.bool(key)
 			}
+		case "call":
+			if o.once(d, fCall) {
+				v.Call = new(chat.CallSummary)
+				d.readCallSummary(key, &*v.Call)
+			}
 		default:
 			d.p.skip()
 		}
@@ -694,6 +699,11 @@ func (d *Decoder) readFeedRow(name string, v *FeedRow) {
 		case "excluded":
 			if o.once(d, fExcluded) {
 				v.Excluded = d.bool(key)
+			}
+		case "call":
+			if o.once(d, fCall) {
+				v.Call = new(chat.Call)
+				d.readCall(key, &*v.Call)
 			}
 		default:
 			d.p.skip()
@@ -949,6 +959,28 @@ func (d *Decoder) readLinkPreview(name string, v *chat.LinkPreview) {
 	}
 }
 
+func (d *Decoder) readCallSummary(name string, v *chat.CallSummary) {
+	o := d.object(name)
+	for o.next(d) {
+		switch key := o.key; key {
+		case "video":
+			if o.once(d, fVideo) {
+				v.Video = d.bool(key)
+			}
+		case "outcome":
+			if o.once(d, fOutcome) {
+				v.Outcome = chat.CallOutcome(d.string(key))
+			}
+		case "duration_ms":
+			if o.once(d, fDurationMS) {
+				v.DurationMS = int64(d.uint(key))
+			}
+		default:
+			d.p.skip()
+		}
+	}
+}
+
 func (d *Decoder) readLastMessage(name string, v *LastMessage) {
 	o := d.object(name)
 	for o.next(d) {
@@ -1007,6 +1039,58 @@ func (d *Decoder) readLastMessage(name string, v *LastMessage) {
 	}
 }
 
+func (d *Decoder) readCall(name string, v *chat.Call) {
+	o := d.object(name)
+	for o.next(d) {
+		switch key := o.key; key {
+		case "id":
+			if o.once(d, fID) {
+				v.ID = chat.Seq(d.uint(key))
+			}
+		case "caller":
+			if o.once(d, fCaller) {
+				v.Caller = chat.UserID(d.string(key))
+			}
+		case "video":
+			if o.once(d, fVideo) {
+				v.Video = d.bool(key)
+			}
+		case "started":
+			if o.once(d, fStarted) {
+				v.StartedMS = int64(d.uint(key))
+			}
+		case "ring_until":
+			if o.once(d, fRingUntil) {
+				v.RingUntilMS = int64(d.uint(key))
+			}
+		case "answered":
+			if o.once(d, fAnswered) {
+				v.AnsweredMS = int64(d.uint(key))
+			}
+		case "epoch":
+			if o.once(d, fEpoch) {
+				v.Epoch = uint64(d.uint(key))
+			}
+		case "seats":
+			if o.once(d, fSeats) {
+				for l := d.list(key); d.item(&l, 12); {
+					i := grow(&v.Seats)
+					d.readCallSeat(key, &v.Seats[i])
+				}
+			}
+		case "declined":
+			if o.once(d, fDeclined) {
+				for l := d.list(key); d.item(&l, 100); {
+					i := grow(&v.Declined)
+					v.Declined[i] = chat.UserID(d.string(key))
+				}
+			}
+		default:
+			d.p.skip()
+		}
+	}
+}
+
 func (d *Decoder) readSpan(name string, v *chat.Span) {
 	o := d.object(name)
 	for o.next(d) {
@@ -1018,6 +1102,24 @@ func (d *Decoder) readSpan(name string, v *chat.Span) {
 		case "to":
 			if o.once(d, fTo) {
 				v.To = int(d.uint(key))
+			}
+		default:
+			d.p.skip()
+		}
+	}
+}
+
+func (d *Decoder) readCallSeat(name string, v *chat.CallSeat) {
+	o := d.object(name)
+	for o.next(d) {
+		switch key := o.key; key {
+		case "seat":
+			if o.once(d, fSeat) {
+				v.Seat = int(d.uint(key))
+			}
+		case "user":
+			if o.once(d, fUser) {
+				v.User = chat.UserID(d.string(key))
 			}
 		default:
 			d.p.skip()

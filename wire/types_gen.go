@@ -1045,6 +1045,7 @@ type FeedRow struct {
 	Others          []chat.UserID // Up to 8 other members of a group conversation without a title, if the request set last. Sent only together with kind.
 	Last            *LastMessage  // The last visible message, if the request set last. Omitted if there is none, and for a former member.
 	Excluded        bool          // True if the conversation does not match the request's filter. Remove the row from that list.
+	Call            *chat.Call    // The active call. Omitted if there is none, and for a former member. Requires the feature calls.
 }
 
 // FeedPage contains the latest entries of one conversation in the conversation list.
@@ -1096,6 +1097,7 @@ const (
 	fAfter
 	fAlt
 	fAnswer
+	fAnswered
 	fArchived
 	fArgs
 	fAround
@@ -1110,6 +1112,8 @@ const (
 	fBox
 	fBoxes
 	fButtons
+	fCall
+	fCaller
 	fChanges
 	fChannelArchived
 	fClick
@@ -1122,6 +1126,7 @@ const (
 	fCount
 	fData
 	fDataJson
+	fDeclined
 	fDeleted
 	fDelivered
 	fDetail
@@ -1133,6 +1138,7 @@ const (
 	fEdit
 	fEdited
 	fEntries
+	fEpoch
 	fErased
 	fEveryone
 	fExcluded
@@ -1201,6 +1207,7 @@ const (
 	fOptions
 	fOriginalTime
 	fOthers
+	fOutcome
 	fOwn
 	fOwnOthers
 	fPageBytes
@@ -1237,12 +1244,15 @@ const (
 	fRetentionMS
 	fRetryAfterMS
 	fReturnMS
+	fRingUntil
 	fRole
 	fRoot
 	fRows
 	fSHA256
 	fSalt
 	fSealed
+	fSeat
+	fSeats
 	fSeen
 	fSender
 	fSeq
@@ -1254,6 +1264,7 @@ const (
 	fSize
 	fSlowMS
 	fStale
+	fStarted
 	fState
 	fStatus
 	fStreamed
@@ -1284,6 +1295,7 @@ const (
 	fUses
 	fValue
 	fVersion
+	fVideo
 	fView
 	fWas
 	fWave

@@ -36,11 +36,14 @@ var modelNames = map[string]string{
 	"LiveReceipt": "Receipt", "LiveTyping": "Typing", "LiveMessage.webhook": "WebhookSender",
 	"Message": "NewMessage", "Message.forward": "MessageRef", "Edit": "MessageEdit", "Create": "NewConversation", "Change": "MemberChange",
 	"FeedRow": "ConversationRow", "FeedRow.last": "LastMessage", "Presence": "PresenceList", "Presence.users": "Presence",
+	"FeedRow.call": "Call", "FeedRow.call.seats": "CallSeat",
 	"SetPushTarget": "PushSubscription", "SetPushTarget.keys": "WebPushKeys", "Problem.args": "ProblemArgs", "ChangePage.changes": "ConversationChanges",
 }
 
 // modelDocs replace the descriptions that are missing, or that begin with a name which the SDKs do not use.
 var modelDocs = map[string]string{
+	"Call":                "The active call of a conversation.",
+	"CallSeat":            "A participant of a call.",
 	"ConversationChanges": "The new entries of one conversation.",
 	"ConversationRow":     "One conversation in a user's conversation list.",
 	"Grant":               "The tokens of a password session.",

@@ -134,6 +134,7 @@ var note = existing("chat.Note", "summarizes the edits, replies and reactions of
 	optional("streamed", boolean, "True if the latest edit continued or finished a streamed message. Do not label the message as edited."),
 	optional("buttons", buttons.keepEmpty(), "The current buttons, if an edit has changed them."),
 	optional("poll_closed", boolean, "True if the message is a poll that has been closed."),
+	optional("call", pointer(nested(callSummary)), "The outcome of the call that the message records, once the call has ended."),
 )
 
 // settings has a row for each of [chat.SettingFields], which are in the order of the fields of [chat.Settings].
@@ -240,6 +241,7 @@ var feedRow = declared("FeedRow", "is one conversation in a user's conversation 
 		"Up to 8 other members of a group conversation without a title, if the request set last. Sent only together with kind."),
 	optional("last", pointer(nested(lastMessage)), "The last visible message, if the request set last. Omitted if there is none, and for a former member."),
 	optional("excluded", boolean, "True if the conversation does not match the request's filter. Remove the row from that list."),
+	optional("call", pointer(nested(call)), "The active call. Omitted if there is none, and for a former member. Requires the feature calls."),
 )
 
 var feedFilter = declared("FeedFilter", "selects the conversations of a list that meet all of the given conditions.",

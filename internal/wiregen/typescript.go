@@ -13,7 +13,7 @@ var interfaces = views{
 	"Attachment": {of: attachment}, "Change": {of: change}, "Entry": {of: entry, require: "salt"}, "Hit": {of: hit},
 	"Mark": {of: mark}, "Note": {of: note}, "Receipt": {of: memberMark}, "LinkPreview": {of: linkPreview}, "Source": {of: source},
 	"Box": {of: box}, "KeyLog": {of: keyLog}, "LastMessage": {of: lastMessage}, "FeedFilter": {of: feedFilter},
-	"Button": {of: button}, "NewPoll": {of: newPoll},
+	"Button": {of: button}, "NewPoll": {of: newPoll}, "Call": {of: call}, "CallSeat": {of: callSeat}, "CallSummary": {of: callSummary},
 
 	"FeedRow":    {of: feedRow, require: "version head msg_no read read_no delivered unread"},
 	"Settings":   {of: &object{doc: "are the properties of a conversation that admins can change.", rows: slices.Concat(settings(), permissions(), options())}},

@@ -1,5 +1,5 @@
 import { ChatError } from "./errors.js";
-import type { Ack, Attachment, Button, Data, Entry, LinkPreview, NewPoll, Source } from "./protocol.js";
+import type { Ack, Attachment, Button, CallSummary, Data, Entry, LinkPreview, NewPoll, Source } from "./protocol.js";
 import type { FileSource } from "./blob.js";
 import type { UploadRecord } from "./media/file-upload.js";
 /** A message to send with `Client.send`. Set exactly one of `conv` and `to`. */
@@ -157,6 +157,8 @@ export interface Structure {
     };
     /** Set on the edits of a poll from the one that has closed it. */
     poll_closed?: boolean;
+    /** Set if the message records a call. The edit that ends the call adds its outcome, which the message's note then has too. */
+    call?: CallSummary;
     /** The incoming webhook that posted the message. The request chooses `username` freely, so show it only next to `name`. */
     webhook?: {
         name: string;

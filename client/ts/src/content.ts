@@ -49,10 +49,11 @@ export function applyToNote(note: Note, entry: Entry, self: string): Note {
     case "message":
       return { ...note, replies: (note.replies ?? 0) + 1, replied: entry.time, repliers: latestRepliers([...(note.repliers ?? []), entry.sender]) };
     case "edit": {
-      const { preview = note.preview, as_sent, data, more, streamed, buttons, poll_closed } = structureOf(entry);
+      const { preview = note.preview, as_sent, data, more, streamed, buttons, poll_closed, call } = structureOf(entry);
       if (as_sent) return { ...note, preview, ...(poll_closed && { poll_closed }) };
       const { seq: edit, time: edited, text, content_type } = entry;
-      return { ...note, preview, edit, edited, text, content_type, data_json: data && JSON.stringify(data), more, streamed, ...(buttons && { buttons }) };
+      const data_json = data && JSON.stringify(data);
+      return { ...note, preview, edit, edited, text, content_type, data_json, more, streamed, ...(buttons && { buttons }), ...(call && { call }) };
     }
     case "redact":
       return { seq: note.seq, erased: true, replies: note.replies, replied: note.replied, repliers: note.repliers };

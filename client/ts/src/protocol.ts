@@ -86,6 +86,46 @@ export interface Button {
   style?: string;
 }
 
+/** Call is the active call of a conversation. */
+export interface Call {
+  /** The sequence number of the call's message. */
+  id: number;
+  /** The user who started the call. */
+  caller: string;
+  /** True if it was started as a video call. */
+  video?: boolean;
+  /** When the call started, in Unix milliseconds. */
+  started: number;
+  /** When the call stops ringing, in Unix milliseconds on the server's clock. Omitted if it does not ring. */
+  ring_until?: number;
+  /** When a second user first joined, in Unix milliseconds. */
+  answered?: number;
+  /** Increases whenever a server becomes the host of the media. A participant with an older epoch makes a new offer. */
+  epoch: number;
+  /** The participants, in ascending order of seat. */
+  seats: CallSeat[];
+  /** The users who have declined or left, for whom the call no longer rings. */
+  declined?: string[];
+}
+
+/** CallSeat is a participant of a call. */
+export interface CallSeat {
+  /** The number of the seat, which identifies the participant's media. */
+  seat: number;
+  /** The user ID. */
+  user: string;
+}
+
+/** CallSummary is the metadata of the message that records a call. */
+export interface CallSummary {
+  /** True if it was started as a video call. */
+  video?: boolean;
+  /** missed, declined or ended. Omitted while the call is active. */
+  outcome?: "missed" | "declined" | "ended";
+  /** The time from the first answer to the end, in milliseconds. */
+  duration_ms?: number;
+}
+
 /** Change assigns a role to a user. The role none removes the user from the conversation. */
 export interface Change {
   /** The user ID. */
@@ -226,6 +266,8 @@ export interface FeedRow {
   last?: LastMessage;
   /** True if the conversation does not match the request's filter. Remove the row from that list. */
   excluded?: boolean;
+  /** The active call. Omitted if there is none, and for a former member. Requires the feature calls. */
+  call?: Call;
 }
 
 /** Found lists the messages that match a search, most recent first. */
@@ -430,6 +472,8 @@ export interface Note {
   buttons?: Button[];
   /** True if the message is a poll that has been closed. */
   poll_closed?: boolean;
+  /** The outcome of the call that the message records, once the call has ended. */
+  call?: CallSummary;
 }
 
 /** Page contains a page of entries. It is the response to history. */

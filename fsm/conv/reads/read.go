@@ -34,7 +34,7 @@ var since = [...]uint8{
 	fsm.QueryTie: 6, fsm.QueryAcquaintances: 6,
 
 	fsm.QueryOpening: 8,
-	fsm.QueryReacted: 9,
+	fsm.QueryReacted: 9, fsm.QueryCall: 9,
 }
 
 func request(h fsm.ReadHeader, walk func(*flat.Codec)) ([]byte, error) {
@@ -186,6 +186,8 @@ func answerQuery(dst []byte, r fsm.Reader, group uint32, h fsm.ReadHeader, rest 
 		return AppendMessages(dst, r, group, MessagesQuery{Query: q, Pinned: true})
 	case fsm.QuerySent:
 		return appendSent(dst, r, group, q)
+	case fsm.QueryCall:
+		return appendCall(dst, r, group, q)
 	case fsm.QueryPicture:
 		return appendPicture(dst, r, group, q)
 	case fsm.QueryTimeline:

@@ -85,6 +85,8 @@ func walk(c *flat.Codec, row Row) {
 		row.walk(c)
 	case *Tracking:
 		row.walk(c)
+	case *ActiveCall:
+		row.walk(c)
 	case *Box:
 		row.walk(c)
 	default:

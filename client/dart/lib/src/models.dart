@@ -183,6 +183,96 @@ final class Button {
   };
 }
 
+/// The active call of a conversation.
+final class Call {
+  const Call({
+    required this.caller,
+    required this.epoch,
+    required this.id,
+    required this.seats,
+    required this.started,
+    this.answered = 0,
+    this.declined = const [],
+    this.ringUntil = 0,
+    this.video = false,
+  });
+
+  factory Call.fromJson(Json json) => Call(
+    caller: json.field('caller', checked<String>),
+    epoch: json.field('epoch', checked<int>),
+    id: json.field('id', checked<int>),
+    seats: json.field('seats', listOf<CallSeat>(modelOf(CallSeat.fromJson))),
+    started: json.field('started', checked<int>),
+    answered: json.optional('answered', checked<int>) ?? 0,
+    declined: json.optional('declined', listOf<String>(checked<String>)) ?? const [],
+    ringUntil: json.optional('ring_until', checked<int>) ?? 0,
+    video: json.optional('video', checked<bool>) ?? false,
+  );
+
+  /// The user who started the call.
+  final String caller;
+
+  /// Increases whenever a server becomes the host of the media. A participant with an older epoch makes a new offer.
+  final int epoch;
+
+  /// The sequence number of the call's message.
+  final int id;
+
+  /// The participants, in ascending order of seat.
+  final List<CallSeat> seats;
+
+  /// When the call started, in Unix milliseconds.
+  final int started;
+
+  /// When a second user first joined, in Unix milliseconds.
+  final int answered;
+
+  /// The users who have declined or left, for whom the call no longer rings.
+  final List<String> declined;
+
+  /// When the call stops ringing, in Unix milliseconds on the server's clock. Omitted if it does not ring.
+  final int ringUntil;
+
+  /// True if it was started as a video call.
+  final bool video;
+
+  Json toJson() => {
+    'caller': caller,
+    'epoch': epoch,
+    'id': id,
+    'seats': seats.map((item) => item.toJson()).toList(),
+    'started': started,
+    if (answered != 0) 'answered': answered,
+    if (declined.isNotEmpty) 'declined': declined,
+    if (ringUntil != 0) 'ring_until': ringUntil,
+    if (video) 'video': video,
+  };
+}
+
+/// A participant of a call.
+final class CallSeat {
+  const CallSeat({
+    required this.seat,
+    required this.user,
+  });
+
+  factory CallSeat.fromJson(Json json) => CallSeat(
+    seat: json.field('seat', checked<int>),
+    user: json.field('user', checked<String>),
+  );
+
+  /// The number of the seat, which identifies the participant's media.
+  final int seat;
+
+  /// The user ID.
+  final String user;
+
+  Json toJson() => {
+    'seat': seat,
+    'user': user,
+  };
+}
+
 /// The command that a message ran when it was sent.
 final class CommandCall {
   const CommandCall({
@@ -268,6 +358,7 @@ final class ConversationRow {
     this.archived = false,
     this.avatar = '',
     this.blocked = false,
+    this.call,
     this.channelArchived = false,
     this.data = const {},
     this.deleted = false,
@@ -308,6 +399,7 @@ final class ConversationRow {
     archived: json.optional('archived', checked<bool>) ?? false,
     avatar: json.optional('avatar', checked<String>) ?? '',
     blocked: json.optional('blocked', checked<bool>) ?? false,
+    call: json.optional('call', modelOf(Call.fromJson)),
     channelArchived: json.optional('channel_archived', checked<bool>) ?? false,
     data: json.optional('data', customData) ?? const {},
     deleted: json.optional('deleted', checked<bool>) ?? false,
@@ -359,6 +451,9 @@ final class ConversationRow {
   final String avatar;
 
   final bool blocked;
+
+  /// The active call. Omitted if there is none, and for a former member. Requires the feature calls. Call is the active call of a conversation.
+  final Call? call;
 
   /// True if the channel is archived for everyone. The row is then also hidden, and has nothing unread.
   final bool channelArchived;
@@ -450,6 +545,7 @@ final class ConversationRow {
     if (archived) 'archived': archived,
     if (avatar.isNotEmpty) 'avatar': avatar,
     if (blocked) 'blocked': blocked,
+    'call': ?call?.toJson(),
     if (channelArchived) 'channel_archived': channelArchived,
     if (data.isNotEmpty) 'data': data,
     if (deleted) 'deleted': deleted,

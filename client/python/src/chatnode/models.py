@@ -64,6 +64,38 @@ class Button(Struct, frozen=True, kw_only=True, omit_defaults=True, repr_omit_de
     """primary or danger. Omit it for an ordinary button."""
 
 
+class Call(Struct, frozen=True, kw_only=True, omit_defaults=True, repr_omit_defaults=True):
+    """The active call of a conversation."""
+
+    caller: str
+    """The user who started the call."""
+    epoch: int
+    """Increases whenever a server becomes the host of the media. A participant with an older epoch makes a new offer."""
+    id: int
+    """The sequence number of the call's message."""
+    seats: tuple[CallSeat, ...]
+    """The participants, in ascending order of seat."""
+    started: int
+    """When the call started, in Unix milliseconds."""
+    answered: int = 0
+    """When a second user first joined, in Unix milliseconds."""
+    declined: tuple[str, ...] = ()
+    """The users who have declined or left, for whom the call no longer rings."""
+    ring_until: int = 0
+    """When the call stops ringing, in Unix milliseconds on the server's clock. Omitted if it does not ring."""
+    video: bool = False
+    """True if it was started as a video call."""
+
+
+class CallSeat(Struct, frozen=True, kw_only=True, omit_defaults=True, repr_omit_defaults=True):
+    """A participant of a call."""
+
+    seat: int
+    """The number of the seat, which identifies the participant's media."""
+    user: str
+    """The user ID."""
+
+
 class ChangePage(Struct, frozen=True, kw_only=True, omit_defaults=True, repr_omit_defaults=True):
     """One page of the change stream."""
 
@@ -127,6 +159,8 @@ class ConversationRow(Struct, frozen=True, kw_only=True, omit_defaults=True, rep
     avatar: str = ""
     """The URL path of the conversation's uploaded avatar, if any. Sent only together with kind."""
     blocked: bool = False
+    call: Call | None = None
+    """The active call. Omitted if there is none, and for a former member. Requires the feature calls. Call is the active call of a conversation."""
     channel_archived: bool = False
     """True if the channel is archived for everyone. The row is then also hidden, and has nothing unread."""
     data: Mapping[str, Any] = {}

@@ -64,6 +64,38 @@ public data class Button(
     val style: String? = null,
 )
 
+/** The active call of a conversation. */
+@Serializable
+public data class Call(
+    /** The user who started the call. */
+    val caller: String,
+    /** Increases whenever a server becomes the host of the media. A participant with an older epoch makes a new offer. */
+    val epoch: Long,
+    /** The sequence number of the call's message. */
+    val id: Long,
+    /** The participants, in ascending order of seat. */
+    val seats: List<CallSeat>,
+    /** When the call started, in Unix milliseconds. */
+    val started: Long,
+    /** When a second user first joined, in Unix milliseconds. */
+    val answered: Long = 0,
+    /** The users who have declined or left, for whom the call no longer rings. */
+    val declined: List<String> = emptyList(),
+    /** When the call stops ringing, in Unix milliseconds on the server's clock. Omitted if it does not ring. */
+    @SerialName("ring_until") val ringUntil: Long = 0,
+    /** True if it was started as a video call. */
+    val video: Boolean = false,
+)
+
+/** A participant of a call. */
+@Serializable
+public data class CallSeat(
+    /** The number of the seat, which identifies the participant's media. */
+    val seat: Long,
+    /** The user ID. */
+    val user: String,
+)
+
 /** The command that a message ran when it was sent. */
 @Serializable
 public data class CommandCall(
@@ -106,6 +138,8 @@ public data class ConversationRow(
     /** The URL path of the conversation's uploaded avatar, if any. Sent only together with kind. */
     val avatar: String = "",
     val blocked: Boolean = false,
+    /** The active call. Omitted if there is none, and for a former member. Requires the feature calls. Call is the active call of a conversation. */
+    val call: Call? = null,
     /** True if the channel is archived for everyone. The row is then also hidden, and has nothing unread. */
     @SerialName("channel_archived") val channelArchived: Boolean = false,
     /** The conversation's custom data, if the request set last. Sent only together with kind. */
