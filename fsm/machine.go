@@ -104,6 +104,8 @@ type FeedSink interface {
 type DueSink interface {
 	Due(group uint32, index uint64, user chat.UserID, bulk bool)
 	EmailDue(group uint32, index uint64, user chat.UserID, bulk bool)
+	// RingDue follows Due if the message is a call that rings, whose notification must not wait.
+	RingDue(user chat.UserID, conv chat.ConvID)
 }
 
 // LargeChannelSink is a [Sink] that is told which of the conversations with new entries are large channels.

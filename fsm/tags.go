@@ -124,6 +124,7 @@ var (
 	TagSetAvailability  = declare(390, Level4, keyed, overwritesSubjects(ByKey))
 	TagSetDisabled      = declare(391, Level5, keyed, overwrites(ByKey, "account"))
 	TagBulkDue          = declare(392, Level5, keyed, advances)
+	TagRingDue          = declare(799, Level9, keyed, advances)
 	TagAddAddress       = declare(393, Level5, keyed, overwrites(ByRouter, "handles"))
 	TagVerifyAddress    = declare(394, Level5, keyed, versioned)
 	TagResetPassword    = declare(395, Level5, keyed, overwritesSubjects(ByRouter))

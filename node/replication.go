@@ -277,6 +277,9 @@ func (s feedSink) EmailDue(group uint32, index uint64, u chat.UserID, bulk bool)
 	s.email.Due(group, index, u, bulk)
 }
 
+// RingDue implements [fsm.DueSink].
+func (s feedSink) RingDue(u chat.UserID, conv chat.ConvID) { s.push.RingDue(u, conv) }
+
 // feed gives the live feed of what a node leads.
 func (n *Node) feed(node shard.NodeID) fanout.Feed {
 	if node == n.self {

@@ -46,6 +46,13 @@ func TestPriorityOfPendingNotifications(t *testing.T) {
 	}
 }
 
+func TestGoldenRingDue(t *testing.T) {
+	c := user.RingDue{User: "ann", Conv: "tea", No: 300}
+	if got, want := hex.EncodeToString(fsm.Encode(nil, c)), "fa310d0a03616e6e120374656118ac02"; got != want {
+		t.Errorf("encoding = %s, want %s", got, want)
+	}
+}
+
 func TestGoldenBulkDue(t *testing.T) {
 	c := user.NewDue([]user.News{{User: "ann", Conv: "tea", No: 300}}, true)
 	if got, want := hex.EncodeToString(fsm.Encode(nil, c)), "c218140a03616e6e120d0a03616e6e120374656118ac02"; got != want {

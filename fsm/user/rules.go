@@ -47,6 +47,7 @@ var rules = fsm.MustRules(
 	fsm.RuleOf(pushCursor),
 	fsm.RuleOf(due),
 	fsm.RuleOf(bulkDue),
+	fsm.RuleOf(ringDue),
 	fsm.RuleOf(pushed),
 	fsm.RuleOf(changeGroup),
 	fsm.RuleOf(mapGroup),

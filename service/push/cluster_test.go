@@ -183,6 +183,8 @@ func (s sink) EmailDue(g uint32, index uint64, u chat.UserID, bulk bool) {
 	s.notices.Due(g, index, u, bulk)
 }
 
+func (s sink) RingDue(u chat.UserID, conv chat.ConvID) { s.service.RingDue(u, conv) }
+
 func (s sink) Moved(index uint64, c chat.ConvID, _ chat.Seq) {
 	s.service.Appended(s.group, index, c)
 	s.notices.Appended(s.group, index, c)

@@ -34,6 +34,10 @@ type Notice struct {
 	// Scheduled is the ID of the reminder or the failed scheduled message that the notice is about. Seq is then its target, if any.
 	Scheduled string `json:"scheduled,omitempty"`
 
+	// RingUntilMS is set if the message is a call that rings for the user. The push service then keeps the notice only for Lifetime.
+	RingUntilMS int64         `json:"ring_until,omitempty"`
+	Lifetime    time.Duration `json:"-"`
+
 	// Locale is the locale of the subscription that receives the notice. It selects the language of [Notice.Line].
 	Locale string `json:"-"`
 }

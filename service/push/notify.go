@@ -88,7 +88,7 @@ func (w *Worker) notify(ctx context.Context, t *task) time.Duration {
 		return rest
 	}
 	active := w.deps.Active(t.group, t.user)
-	if len(active) > 0 && !t.waited {
+	if rings := w.takeRings(t, &s); !rings && len(active) > 0 && !t.waited {
 		t.waited = true
 		return activeTime
 	}

@@ -39,6 +39,7 @@ type recipients struct {
 // batch holds the notifications to record in one Raft group.
 type batch struct {
 	urgent, bulk []user.News
+	rings        []user.News
 	subscribed   map[chat.UserID]bool // has an entry for each user
 	unknown      []chat.UserID        // the users whose entries have yet to be looked up
 	recorded     bool
@@ -58,8 +59,9 @@ func newRecipients(deps Deps, m *medium) *recipients {
 	}
 }
 
-// add collects those of the users who must be notified about a conversation. It overwrites the slice.
-func (r *recipients) add(id chat.ConvID, a *reads.Absent, users []chat.UserID) error {
+// add collects those of the users who must be notified about a conversation. It overwrites the slice. The call is one that has just
+// started, or nil.
+func (r *recipients) add(id chat.ConvID, a *reads.Absent, users []chat.UserID, call *chat.Call) error {
 	if time.Since(r.since) > subscribedTTL || len(r.subscribed) > subscribedMax {
 		clear(r.subscribed)
 		r.since = time.Now()
@@ -80,6 +82,10 @@ func (r *recipients) add(id chat.ConvID, a *reads.Absent, users []chat.UserID) e
 			b.unknown = append(b.unknown, u.User)
 		}
 		b.subscribed[u.User] = true
+		if ringTime(call, u.User, r.deps.Clock.Now()) > 0 {
+			b.rings = append(b.rings, user.News{User: u.User, Conv: id, No: u.MsgNo})
+			continue
+		}
 		if u.Personal != 0 {
 			b.urgent = append(b.urgent, user.News{User: u.User, Conv: id, No: u.Personal})
 		}
@@ -117,7 +123,7 @@ func (r *recipients) record(ctx context.Context) (failed map[chat.ConvID]bool, r
 		if r.failures[g].err == nil {
 			r.failures[g] = failure{time.Now(), b.err}
 		}
-		for _, n := range slices.Concat(b.urgent, b.bulk) {
+		for _, n := range slices.Concat(b.rings, b.urgent, b.bulk) {
 			failed[n.Conv] = true
 		}
 	}
@@ -134,6 +140,9 @@ func (b *batch) record(ctx context.Context, deps *Deps, m *medium) error {
 		for i, u := range users {
 			b.subscribed[u] = has[i]
 		}
+	}
+	if err := b.proposeRings(ctx, deps); err != nil {
+		return err
 	}
 	if err := b.propose(ctx, deps, m, b.urgent, false); err != nil {
 		return err

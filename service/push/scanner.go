@@ -333,7 +333,11 @@ func (s *Scanner) examine(v View, g shard.GroupID, p *progress, id chat.ConvID) 
 	if err != nil {
 		return head, err
 	}
-	if err := s.recipients.add(id, a, users); err != nil {
+	call, err := s.newCall(a, p.seen[id].Seq)
+	if err != nil {
+		return head, err
+	}
+	if err := s.recipients.add(id, a, users, call); err != nil {
 		return head, err
 	}
 	if s.medium.email { // only @all mentions an audience

@@ -189,5 +189,5 @@ func (s *sweeper) readPage(one *sweep) (int, error) {
 	if err != nil {
 		return examined, err
 	}
-	return examined, s.recipients.add(one.conv, a, users)
+	return examined, s.recipients.add(one.conv, a, users, nil)
 }

@@ -86,6 +86,7 @@ type task struct {
 	promote bool                // an urgent message arrived while the task was running
 	urgent  bool                // the current run leaves an urgent notification pending
 	waited  bool                // the user has been given time to read on another device
+	rings   []chat.ConvID       // conversations with a call whose notification must not wait; guarded by [Worker.mu]
 	retries int                 // consecutive failed reads or writes
 	sent    map[sent]chat.MsgNo // what has been delivered to some subscriptions but not yet to all
 	late    map[chat.DeviceID]late
@@ -319,7 +320,8 @@ func (w *Worker) lags(t *task, index uint64) bool {
 func (w *Worker) done(t *task, after time.Duration) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if t.again && (!t.waited || t.home != t.group || after == 0) {
+	mayHurry := !t.waited || len(t.rings) > 0
+	if t.again && (mayHurry || t.home != t.group || after == 0) {
 		after = sooner(after, max(time.Until(t.at), time.Millisecond))
 	}
 	w.lane(t.bulk).free++

@@ -79,7 +79,7 @@ var trustCommands = map[string]string{
 		SetTarget, AddAddress, VerifyAddress, MakeTicket, MakeLinkedTicket, SetIdentity, FollowExport, ClaimHandle, FreeHandle,
 		SaveScheduled, CancelScheduled, ClaimScheduled, SettleScheduled`,
 	"it schedules or records a delivery, whose recipient is read again when it is sent": `
-		Due, BulkDue, Pushed, PushCursor, HookCursor, EmailDue, Emailed, EmailCursor, QueueEmail, DequeueEmail, SaveEmailUsage`,
+		Due, BulkDue, RingDue, Pushed, PushCursor, HookCursor, EmailDue, Emailed, EmailCursor, QueueEmail, DequeueEmail, SaveEmailUsage`,
 	"it sets up a visitor's notices, whose end TestVisitorAddressEndsWithTrust in service/account tests": `SetVisitorAddress`,
 	"it changes how the user signs in, which the package sso tests":                                      `LinkIdentity, UnlinkIdentity, SetApproval, SetExempt`,
 

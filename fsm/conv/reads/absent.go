@@ -44,6 +44,11 @@ func OpenAbsent(r fsm.Reader, group uint32, conv chat.ConvID) (*Absent, error) {
 // Head returns the position of the conversation's latest entry.
 func (n *Absent) Head() rows.HeadInfo { return n.in.head }
 
+// ActiveCall returns the conversation's voice or video call, or the zero value.
+func (n *Absent) ActiveCall() (rows.ActiveCall, error) {
+	return rows.ReadActiveCall(n.in.r, &n.in.prefix)
+}
+
 // Among returns those of the given users who should be notified of an unread message, according to their notification setting for
 // this conversation. It does not apply a user's default setting for all group conversations. That default is stored in the user's
 // own Raft group, and the leader of that Raft group applies it later.

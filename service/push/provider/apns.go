@@ -23,8 +23,7 @@ const (
 	apnsSandbox = "https://api.sandbox.push.apple.com"
 	apnsToken   = 40 * time.Minute // token lifetime; Apple rejects tokens older than an hour
 	apnsRenewal = 20 * time.Minute // Apple rejects tokens that are renewed more often than this
-	apnsLife    = 24 * time.Hour
-	apnsMax     = 4096 // maximum payload size in bytes
+	apnsMax     = 4096             // maximum payload size in bytes
 )
 
 // APNSKey holds the credentials for authenticating to APNs.
@@ -92,7 +91,7 @@ func (a *APNS) Send(ctx context.Context, t *push.Target, n *push.Notice) push.Ou
 	}
 	o := post(ctx, a.client, service+"/3/device/"+url.PathEscape(t.Token), http.Header{
 		"Authorization": {"bearer " + token}, "Apns-Topic": {app.topic}, "Apns-Push-Type": {kind}, "Apns-Priority": {priority},
-		"Apns-Collapse-Id": {collapseID(n)}, "Apns-Expiration": {fmt.Sprint(a.clock.Now().Add(apnsLife).Unix())},
+		"Apns-Collapse-Id": {collapseID(n)}, "Apns-Expiration": {fmt.Sprint(a.clock.Now().Add(lifetime(n)).Unix())},
 	}, body)
 	if o.Result == push.Accepted {
 		a.works.Store(app, true)

@@ -26,7 +26,6 @@ const (
 	fcmRest    = 5 * time.Second // delay after the service account failed to authenticate
 	fcmQuota   = time.Minute     // the delay that Google recommends after a 429 without Retry-After
 	fcmMax     = 4096            // maximum message size in bytes
-	fcmTTL     = "86400s"
 	fcmHint    = "check that push.fcm.key_file belongs to the app's Firebase project"
 )
 

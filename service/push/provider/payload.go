@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
+	"time"
 
 	"github.com/chatnode/chatnode/service/push"
 )
@@ -26,6 +27,9 @@ func appFields(n *push.Notice) map[string]any {
 	fields["time"], fields["unread"] = n.TimeMS, n.Unread
 	if n.Thread != 0 {
 		fields["thread"] = n.Thread
+	}
+	if n.RingUntilMS != 0 {
+		fields["ring_until"] = n.RingUntilMS
 	}
 	if n.Scheduled != "" {
 		fields["scheduled"] = n.Scheduled
@@ -56,6 +60,11 @@ func apnsAlert(n *push.Notice) map[string]any {
 	return aps
 }
 
+// lifetime returns how long a push service keeps a notification for a device that is offline.
+func lifetime(n *push.Notice) time.Duration { return cmp.Or(n.Lifetime, 24*time.Hour) }
+
+func lifetimeSeconds(n *push.Notice) string { return fmt.Sprint(int64(lifetime(n).Seconds())) }
+
 // collapseID returns the ID that makes a conversation's new notification replace its previous one.
 func collapseID(n *push.Notice) string {
 	sum := sha256.Sum256([]byte(string(n.User) + " " + n.Tag()))
@@ -65,7 +74,7 @@ func collapseID(n *push.Notice) string {
 // fcmMessage returns a message for both Android and iOS, because an FCM token may belong to either. It has no collapse_key, because FCM
 // keeps only four of those per device.
 func fcmMessage(t *push.Target, n *push.Notice) map[string]any {
-	data, android := map[string]string{}, map[string]any{"ttl": fcmTTL}
+	data, android := map[string]string{}, map[string]any{"ttl": lifetimeSeconds(n) + "s"}
 	for name, value := range appFields(n) {
 		data[name] = fmt.Sprint(value)
 	}
@@ -75,7 +84,11 @@ func fcmMessage(t *push.Target, n *push.Notice) map[string]any {
 		return message
 	}
 	aps, channel := apnsAlert(n), cmp.Or(t.Channel, defaultChannel)
-	message["apns"] = map[string]any{"headers": map[string]string{"apns-collapse-id": collapseID(n)}, "payload": map[string]any{"aps": aps}}
+	headers := map[string]string{"apns-collapse-id": collapseID(n)}
+	if n.RingUntilMS != 0 {
+		headers["apns-expiration"] = fmt.Sprint(n.RingUntilMS / 1000)
+	}
+	message["apns"] = map[string]any{"headers": headers, "payload": map[string]any{"aps": aps}}
 	android["priority"], data["tag"] = "HIGH", n.Tag()
 	count := max(n.Unread, 1) // launchers add up the counts of an app's notifications
 	if n.Sealed == nil && !t.DataOnly {

@@ -18,8 +18,7 @@ import (
 )
 
 const (
-	webTTL     = "86400" // seconds that the push service keeps a notification for an offline browser
-	topicBytes = 24      // 32 characters in base64, the limit for the Topic header
+	topicBytes = 24 // 32 characters in base64, the limit for the Topic header
 
 	// Every body is padded to webRecordBytes. Mozilla forwards the body to Android in base64, and the encoded body must fit into 4,096
 	// bytes together with Mozilla's own fields.
@@ -68,7 +67,7 @@ func (w *Web) Send(ctx context.Context, t *push.Target, n *push.Notice) push.Out
 	topic := sha256.Sum256([]byte(string(n.User) + " " + n.Tag()))
 	o := post(ctx, w.Client, t.Endpoint, http.Header{
 		"Authorization": {authorization}, "Content-Encoding": {"aes128gcm"}, "Content-Type": {"application/octet-stream"},
-		"Topic": {base64.RawURLEncoding.EncodeToString(topic[:topicBytes])}, "Ttl": {webTTL}, "Urgency": {"high"},
+		"Topic": {base64.RawURLEncoding.EncodeToString(topic[:topicBytes])}, "Ttl": {lifetimeSeconds(n)}, "Urgency": {"high"},
 	}, body)
 	switch {
 	case o.response == nil:
