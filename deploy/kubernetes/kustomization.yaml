@@ -11,6 +11,7 @@ components: # optional overlays; keep this order
   #- one-machine
   #- ingress
   #- frontends
+  #- calls
   #- network-policy
   #- monitoring
 configMapGenerator: # applying a changed chatnode.yaml triggers a rolling restart
