@@ -20,6 +20,7 @@ import (
 	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/service/account/sso"
 	"github.com/chatnode/chatnode/service/authz"
+	"github.com/chatnode/chatnode/service/calls"
 	"github.com/chatnode/chatnode/service/changestream"
 	"github.com/chatnode/chatnode/service/convlist"
 	"github.com/chatnode/chatnode/service/incoming"
@@ -50,6 +51,7 @@ type Deps struct {
 	Shedder   *queries.Shedder // shared with the WebSocket API; nil rejects no read
 	Sender    *writes.Sender   // shared with the WebSocket API
 	Incoming  *incoming.Service
+	Calls     *calls.Service
 	Tracer    *trace.Tracer                           // nil if tracing is disabled
 	Tails     func(id chat.ConvID, moved func()) Tail // follows a conversation for a long poll, and calls `moved` when it grows
 	Listen    Listen                                  // for event streams

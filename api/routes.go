@@ -23,6 +23,9 @@ func (s *Server) routes() {
 	s.conversationRoutes()
 	s.messageRoutes()
 	s.listRoutes()
+	if s.deps.Calls != nil {
+		s.callRoutes()
+	}
 	if s.deps.Accounts != nil {
 		s.accountRoutes()
 		s.peopleRoutes()
@@ -97,6 +100,14 @@ func (s *Server) messageRoutes() {
 	s.route("DELETE", messagePath+"/follow", authz.Frame(wire.Follow), s.unfollow)
 	s.route("PUT", messagePath+"/seen", authz.Frame(wire.MarkSeen), s.markSeen)
 	s.route("POST", messagePath+"/report", authz.Read(authz.Reads), withBody(s.report)) // a user who can only read must be able to report
+}
+
+// callRoutes declares the routes of voice and video calls, in which a participant both sends and receives.
+func (s *Server) callRoutes() {
+	participant := authz.Send(authz.Reads).And(auth.Read)
+	s.route("POST", convPath+"/call", participant, withBody(s.joinCall))
+	s.route("POST", convPath+"/call/leave", participant, withBody(s.leaveCall))
+	s.route("POST", convPath+"/call/offer", participant, withSecret(withBody(s.offerCall)))
 }
 
 // listRoutes declares the routes that span conversations.

@@ -28,6 +28,7 @@ import (
 	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/service/account/sso"
 	"github.com/chatnode/chatnode/service/beforesend"
+	"github.com/chatnode/chatnode/service/calls"
 	"github.com/chatnode/chatnode/service/email"
 	"github.com/chatnode/chatnode/service/fanout"
 	"github.com/chatnode/chatnode/service/presence"
@@ -84,6 +85,7 @@ type base struct {
 	clients  *clientServer
 	sessions *session.Registry
 	sender   *writes.Sender
+	calls    *calls.Service
 	routes   []api.Route // client port routes specific to a node or a front-end
 	uploads  uploads
 	changes  changeStream

@@ -22,6 +22,7 @@ import (
 	"github.com/chatnode/chatnode/node/frontends"
 	"github.com/chatnode/chatnode/node/metrics"
 	"github.com/chatnode/chatnode/service/authz"
+	"github.com/chatnode/chatnode/service/calls"
 	"github.com/chatnode/chatnode/service/fanout"
 	"github.com/chatnode/chatnode/service/liveview"
 	"github.com/chatnode/chatnode/service/queries"
@@ -50,6 +51,8 @@ type clientServer struct {
 	api  *api.Server
 	ws   *ws.Server
 	done chan struct{} // closed when the listener has stopped
+
+	calls *calls.Service
 
 	limit     int // maximum number of connections
 	perSecond int // clients redirected per second during a drain
@@ -89,7 +92,7 @@ func (n *base) startClientServer(ctx context.Context, client net.Listener, feeds
 	})
 	sessions := session.DefaultConfig()
 	deps := &session.Deps{
-		Clock: n.clock, Email: n.mailer != nil, EmailNotices: n.sendsEmailNotices(), GuestWrites: limits.guestWrites,
+		Clock: n.clock, Email: n.mailer != nil, EmailNotices: n.sendsEmailNotices(), Calls: n.cfg.Calls.Enabled(), GuestWrites: limits.guestWrites,
 		Backend: b, Marks: marks, Follow: n.follows.OpenList, Presence: n.present, Typing: n.typing, Verify: n.verifySocket,
 		Registry: n.sessions, Writes: limits.writes, Accesses: accesses, Sharing: sharing, Node: string(n.self), Logger: n.log,
 		Sender: sender, Meter: n.metrics.Requests("ws"), Tracer: n.tracer, CPU: n.cpu, Shedder: queries.NewShedder(n.cpu, b),
@@ -97,6 +100,9 @@ func (n *base) startClientServer(ctx context.Context, client net.Listener, feeds
 	}
 	n.sender = sender
 	n.startSSO()
+	if err := n.startCalls(deps); err != nil {
+		return err
+	}
 	allowed, err := origin.ParseRules(n.cfg.Origins)
 	if err != nil {
 		return fmt.Errorf("origins: %w", err)
@@ -131,7 +137,7 @@ func (n *base) startClientServer(ctx context.Context, client net.Listener, feeds
 	n.background("samples", n.past.Samples.Run)
 	f := &clientServer{
 		limit: min(port.Stats().Max, sockets.ConnectionsMax), perSecond: n.cfg.Drain.PerSecond, api: handler, ws: socket, done: make(chan struct{}),
-		http: newHTTPServer(limits.behind(handler), conf, n.log),
+		http: newHTTPServer(limits.behind(handler), conf, n.log), calls: n.calls,
 	}
 	n.clients = f
 	port.Bound(f.http, requests)
@@ -219,7 +225,7 @@ func (n *base) handler(
 	cfg := api.DefaultConfig()
 	cfg.LiveViewsMax = n.socketsMax()
 	return api.New(cfg, api.Deps{
-		Clock: n.clock, CPU: n.cpu,
+		Clock: n.clock, CPU: n.cpu, Calls: n.calls,
 		Backend: deps.Backend, Marks: deps.Marks, Follow: deps.Follow, Presence: n.present, Sharing: deps.Sharing, Shedder: deps.Shedder,
 		Sender: deps.Sender, Typing: deps.Typing, Incoming: n.incomingWebhooks(deps), Tracer: n.tracer, Changes: n.changes.stream,
 		Verifier: n.verifier, Accounts: n.accounts, Origins: pages, Now: time.Now, Logger: n.log, Routes: routes,

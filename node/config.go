@@ -52,6 +52,7 @@ type Config struct {
 	Push      Push          `json:"push"`
 	Email     Email         `json:"email"`
 	Previews  Previews      `json:"previews"`
+	Calls     Calls         `json:"calls"`
 	Private   Private       `json:"private"`
 	Reports   Reports       `json:"reports"`
 	Search    Search        `json:"search"`
@@ -297,7 +298,7 @@ func (c Config) ValidateFrontend() error {
 	errs = append(errs, c.Listen.validate(), c.TLS.Validate(),
 		c.exposed("client", c.Listen.Client, c.TLS.ClientCert, "tls.client_cert and tls.client_key"),
 		reachable("client", c.Listen.Client, c.Advertise.Client), c.Log.Validate(), c.validIssuers(), c.Presence.Validate(), c.Push.Validate(),
-		c.Previews.Validate(), c.Private.validate(), c.Reports.validate(), c.Trace.Validate())
+		c.Previews.Validate(), c.Calls.Validate(), c.Private.validate(), c.Reports.validate(), c.Trace.Validate())
 	if _, err := origin.ParseRules(c.Origins); err != nil {
 		errs.add("origins: %w", err)
 	}

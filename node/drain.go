@@ -94,6 +94,9 @@ func (f *clientServer) drain(over time.Duration) {
 	go func() {
 		defer close(done)
 		f.ws.SendAway(ctx, f.time(over))
+		if ctx.Err() == nil { // only now, because a client makes its next offer through the server that it is connected to
+			f.calls.HandOver(ctx)
+		}
 	}()
 	f.drained.cancel = func() { cancel(); <-done }
 }
@@ -104,6 +107,7 @@ func (f *clientServer) resume() {
 	f.drained.end()
 	f.ws.Refuse(false)
 	f.api.Resume()
+	f.calls.Resume()
 	f.http.SetKeepAlivesEnabled(true)
 }
 

@@ -24,7 +24,7 @@ func hostName() string {
 
 // OnThisHost replaces {host} in the listen and advertise addresses with this machine's host name.
 func (c *Config) OnThisHost() {
-	for _, addr := range []*string{&c.Listen.Client, &c.Listen.Peer, &c.Advertise.Client, &c.Advertise.Peer} {
+	for _, addr := range []*string{&c.Listen.Client, &c.Listen.Peer, &c.Advertise.Client, &c.Advertise.Peer, &c.Calls.Listen, &c.Calls.Advertise} {
 		*addr = strings.ReplaceAll(*addr, hostPlaceholder, hostName())
 	}
 }

@@ -139,7 +139,7 @@ func asyncAPI() ([]byte, error) {
 var bodies = views{
 	"Attachment": {of: attachment}, "Change": {of: change}, "Entry": {of: entry, require: "device"}, "FeedRow": {of: feedRow},
 	"Hit": {of: hit}, "Mark": {of: mark}, "Note": {of: note}, "Page": {of: feedPage}, "Problem": {of: problem},
-	"Button": {of: button}, "NewPoll": {of: newPoll},
+	"Button": {of: button}, "NewPoll": {of: newPoll}, "Call": {of: call},
 
 	"Create":       {of: find(requests, "create"), without: "id"},
 	"Message":      {of: find(requests, "send"), without: "conv id"},

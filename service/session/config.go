@@ -57,6 +57,7 @@ type Deps struct {
 	Typing       func(conv chat.ConvID, user chat.UserID)
 	Email        bool // the node has a mailer
 	EmailNotices bool // the server is configured to send email notices
+	Calls        bool // the server is configured to host calls
 	Backend      Backend
 	Tails        Tails
 	Verify       func(token string) (auth.Principal, error)

@@ -84,6 +84,7 @@ var capabilities = withPermissions([]capability{
 	{"visitor_email", fsm.Level9, func(s *Session) bool { return s.deps.EmailNotices }},
 	{"unread_reactions", fsm.Level9, nil},
 	{"seen_messages", fsm.Level9, nil},
+	{"calls", fsm.Level9, func(s *Session) bool { return s.deps.Calls }},
 })
 
 // withPermissions appends the features that only [chat.PermissionFields] declares.

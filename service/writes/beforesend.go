@@ -43,6 +43,7 @@ type Candidate struct {
 	// These requests have the type "send", because released endpoints may ignore or fail on a type that they do not know.
 	Reaction bool `json:"reaction,omitempty"` // Text is a reaction to the message Target
 	Probe    bool `json:"probe,omitempty"`    // the request only tests whether the endpoint works
+	Call     bool `json:"call,omitempty"`     // the user is starting a call; a rewritten text is ignored
 
 	Labels bool `json:"labels,omitempty"` // a further request about a message with buttons or a poll, whose Text has its parts
 

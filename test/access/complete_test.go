@@ -44,8 +44,10 @@ var otherRoutes = map[string]string{
 		GET files/{conv}/{file}, GET files/{conv}/{file}/preview, POST files/{conv}/{file}/link, GET conversations/{conv}/user-groups/{handle}`,
 	"rows.ChangeContent":  `HEAD files/{conv}/{file}, PATCH files/{conv}/{file}, DELETE files/{conv}/{file}, PUT files/{conv}/{file}/preview`,
 	"rows.DeleteMessage":  `POST conversations/{conv}/messages/{seq}/close`,
-	"rows.Write":          `POST conversations/{conv}/keys, POST conversations/{conv}/typing`,
+	"rows.Write":          `POST conversations/{conv}/keys, POST conversations/{conv}/typing, POST conversations/{conv}/call`,
 	"rows.ManageWebhooks": `DELETE conversations/{conv}/incoming/{webhook}, POST conversations/{conv}/incoming/{webhook}/takeover`,
+
+	"the caller's own seat in the call": `POST conversations/{conv}/call/leave, POST conversations/{conv}/call/offer`,
 }
 
 // commandGuards lists every Raft log command by what decides who may cause it.
@@ -73,7 +75,7 @@ var commandGuards = map[string]string{
 	"only nodes propose it": `
 		Trim, MoveFile, ForgetObject, EraseUser, DropRestriction, Onboarded, Probe, JoinNode, UpdateNode, SetReplicas, AdvanceTrust, SwitchMove, EndMove,
 		Backfill, PushCursor, ForgetRequests, BeginSlots, AdvanceSlots, ImportRows, ActivateSlots, DropRows, TrimChanges, SaveWebhook, Touch, Due, Pushed,
-		BulkDue, EmailDue, Emailed, EmailCursor, QueueEmail, DequeueEmail, SaveEmailUsage, ExpireSignIns,
+		BulkDue, RingDue, EmailDue, Emailed, EmailCursor, QueueEmail, DequeueEmail, SaveEmailUsage, ExpireSignIns,
 		LinksRevoked, HookCursor, EndOrder, EndSync, BeginCheck, EndCheck, IndexSenders, BackfillAuthors, Reclaim,
 		UseListIndex, TrackLists, SettleLists, RestLists, UpdateListIndex, ClaimScheduled, SettleScheduled, LeaveUserGroups`,
 }

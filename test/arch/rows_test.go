@@ -82,6 +82,7 @@ var rows = []row{
 	{path: "service/channels", rank: 32},
 	{path: "service/incoming", rank: 34},
 	{path: "service/scheduler", rank: 34},
+	{path: "service/calls", rank: 34},
 	{path: "service/account", rank: 34},
 	{path: "service/account/issuer", rank: 30},
 	{path: "service/account/factor", rank: 30},

@@ -452,7 +452,7 @@ final class ConversationRow {
 
   final bool blocked;
 
-  /// The active call. Omitted if there is none, and for a former member. Requires the feature calls. Call is the active call of a conversation.
+  /// The active call. Omitted if there is none, and for a former member. Requires the feature calls.
   final Call? call;
 
   /// True if the channel is archived for everyone. The row is then also hidden, and has nothing unread.

@@ -160,7 +160,7 @@ class ConversationRow(Struct, frozen=True, kw_only=True, omit_defaults=True, rep
     """The URL path of the conversation's uploaded avatar, if any. Sent only together with kind."""
     blocked: bool = False
     call: Call | None = None
-    """The active call. Omitted if there is none, and for a former member. Requires the feature calls. Call is the active call of a conversation."""
+    """The active call. Omitted if there is none, and for a former member. Requires the feature calls."""
     channel_archived: bool = False
     """True if the channel is archived for everyone. The row is then also hidden, and has nothing unread."""
     data: Mapping[str, Any] = {}

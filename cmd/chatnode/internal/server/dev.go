@@ -2,6 +2,7 @@ package server
 
 import (
 	"fmt"
+	"net"
 	"path/filepath"
 
 	"github.com/spf13/cobra"
@@ -16,8 +17,8 @@ func (a *app) devCommand() *cobra.Command {
 		Use:   "dev",
 		Short: "Run a single node for local development, with two sample users",
 		Long: `Run a single-node cluster that needs no configuration, and print sign-in links for the sample
-users ann and bob. Anyone who can reach the node can create an account, and end-to-end encrypted
-conversations are enabled. Do not use this command in production.
+users ann and bob. Anyone who can reach the node can create an account, and calls and end-to-end
+encrypted conversations are enabled. Do not use this command in production.
 
 Without --data-dir, the data is stored in a temporary directory that is deleted when the node
 stops. If you provide no auth secret, the node generates one and stores it in the data directory.`,
@@ -46,6 +47,13 @@ stops. If you provide no auth secret, the node generates one and stores it in th
 	showCommonFlags(cmd, "data-dir", "listen-client", "listen-peer", "insecure", "origins", "auth-secret-file", "auth-registration",
 		"tls-client-cert", "tls-client-key", "config", "log-level")
 	return cmd
+}
+
+// devMediaAddress returns the address for the media of calls, which is as reachable as the client port. It has a free port, so that several
+// dev nodes can run at once, and so that the media process starts only with the first call.
+func devMediaAddress(client string) string {
+	host, _, _ := net.SplitHostPort(client) // a malformed address is reported as listen.client
+	return net.JoinHostPort(host, "0")
 }
 
 // announceDev prints the sign-in links and addresses of a dev node, and commands that can be pasted into another terminal.

@@ -70,6 +70,9 @@ func (a *app) serveNode(cmd *cobra.Command, begin func(peers []string) node.Opti
 		}
 		defer func() { _ = os.RemoveAll(cfg.DataDir) }()
 	}
+	if how.Dev && loaded.From("calls.listen") == "default" {
+		cfg.Calls.Listen = devMediaAddress(cfg.Listen.Client)
+	}
 	if err := cfg.Preflight(how); err != nil {
 		return err
 	}

@@ -33,6 +33,7 @@ var topics = []topic{
 	{"storage", "Disk, memory and indexes", []string{"data_dir", "storage", "memory", "search", "list_index"}},
 	{"files", "Attachments", []string{"files"}},
 	{"chat", "Presence, link previews, end-to-end encryption and reports", []string{"presence", "previews", "private", "reports"}},
+	{"calls", "Voice and video calls", []string{"calls"}},
 	{"push", "Push notifications", []string{"push"}},
 	{"email", "Outgoing email", []string{"email"}},
 	{"webhooks", "The before-send webhook and the change stream", []string{"before_send", "changes"}},

@@ -138,7 +138,7 @@ public data class ConversationRow(
     /** The URL path of the conversation's uploaded avatar, if any. Sent only together with kind. */
     val avatar: String = "",
     val blocked: Boolean = false,
-    /** The active call. Omitted if there is none, and for a former member. Requires the feature calls. Call is the active call of a conversation. */
+    /** The active call. Omitted if there is none, and for a former member. Requires the feature calls. */
     val call: Call? = null,
     /** True if the channel is archived for everyone. The row is then also hidden, and has nothing unread. */
     @SerialName("channel_archived") val channelArchived: Boolean = false,
