@@ -164,6 +164,7 @@ func (v *AppendView) structure() []byte {
 		b = strconv.AppendInt(append(b, `,"original_time":`...), v.originalMS, 10)
 	}
 	b = v.Controls.appendFields(appendData(appendFlag(appendFlag(b, "more", v.More), "rewritten", v.Rewritten), v.Data))
+	b = wire.AppendCallSummary(b, v.call)
 	if len(b) == 0 {
 		return nil
 	}

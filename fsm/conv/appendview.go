@@ -34,6 +34,8 @@ type AppendView struct {
 	clicker    chat.UserID // for a reply to a click, the user who pressed the button; set while the command is applied
 	thread     chat.Seq    // for a reply to a reply, the thread's first message; set while the command is applied
 	originalMS int64       // see [chat.Structure.OriginalTimeMS]; set by an import
+
+	call *chat.CallSummary // set by [JoinCall]
 }
 
 func (v *AppendView) ofLevel3() bool {

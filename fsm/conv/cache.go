@@ -38,6 +38,7 @@ type hot struct {
 	called      rows.Called
 	cardIndex   uint64 // of the log entry that last changed what lists show besides the newest entry
 	awake       bool   // see [rows.Head.Awake]
+	inCall      bool   // see [rows.Head.InCall]
 	headChanged bool   // since its row for feeds was written
 }
 

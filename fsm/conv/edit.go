@@ -86,6 +86,7 @@ type revision struct {
 	streamed    bool
 	rewritten   bool
 	pollClosed  bool
+	call        *chat.CallSummary
 }
 
 // check validates the fields that an [Edit] adds to an [Act].
@@ -118,6 +119,7 @@ func (r *revision) repeats(e *rows.View, was *chat.Structure) bool {
 func (r *revision) metadata(mentions []byte) []byte {
 	fields := appendFlag(wire.AppendPreview(nil, r.preview), "as_sent", r.asSent)
 	fields = appendFlag(appendFlag(appendFlag(fields, "more", r.more), "streamed", r.streamed), "rewritten", r.rewritten)
+	fields = wire.AppendCallSummary(fields, r.call)
 	return withFields(mentions, appendFlag(wire.AppendButtons(appendData(fields, r.data), r.buttons), "poll_closed", r.pollClosed))
 }
 
@@ -131,6 +133,8 @@ func (a *action) edit(msg *target, text string, r revision) (fsm.Result, error) 
 		return a.refuse(chat.Forbidden, "only the author of a message can edit it")
 	case now.forwarded:
 		return a.refuse(chat.Forbidden, "a forwarded message cannot be edited")
+	case now.isCall:
+		return a.refuse(chat.Forbidden, "the record of a call cannot be edited")
 	case now.clicks:
 		return a.refuse(chat.Forbidden, "a click cannot be edited, because it records which button was pressed")
 	case msg.poll != nil:

@@ -117,7 +117,7 @@ func (m *Machine) writeFeeds() error {
 		m.key = h.Prefix.HeadKey(m.key[:0])
 		head := rows.Head{
 			Index: m.tx.Index, Newest: h.HeadInfo, CardIndex: h.cardIndex, Card: h.Card(), Trimmed: h.Trimmed.MsgNo, Annotated: h.annotated,
-			Called: h.called, Archived: h.Archived, Awake: h.awake,
+			Called: h.called, Archived: h.Archived, Awake: h.awake, InCall: h.inCall,
 		}
 		if err := m.put(m.key, &head); err != nil {
 			return err

@@ -28,7 +28,7 @@ func (m *Machine) load(conv []byte) (h *hot, taken bool, err error) {
 	if err != nil {
 		return nil, false, err
 	}
-	h = &hot{Conv: row, Tail: *t, cardIndex: head.CardIndex, annotated: head.Annotated, called: head.Called, awake: head.Awake}
+	h = &hot{Conv: row, Tail: *t, cardIndex: head.CardIndex, annotated: head.Annotated, called: head.Called, awake: head.Awake, inCall: head.InCall}
 	h.ids = ids.NewMemory(&h.Tail)
 	if m.hasFeeds() && !listed {
 		err = m.adopt(h)

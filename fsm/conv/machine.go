@@ -151,6 +151,11 @@ var rules = fsm.MustRules(
 	fsm.RuleOfPointer((*Machine).setDefault),
 	fsm.RuleOfPointer((*Machine).resolveCase),
 	fsm.RuleOfPointer((*Machine).dropRestriction),
+	fsm.RuleOfPointer((*Machine).joinCall),
+	fsm.RuleOfPointer((*Machine).leaveCall),
+	fsm.RuleOfPointer((*Machine).hostCall),
+	fsm.RuleOfPointer((*Machine).renewCall),
+	fsm.RuleOfPointer((*Machine).expireCall),
 )
 
 // Apply implements [fsm.Part].
@@ -169,7 +174,11 @@ func (m *Machine) Apply(tx *fsm.Tx, tag fsm.Tag, body []byte) (fsm.Result, error
 		if err := m.writeFeeds(); err != nil {
 			return fsm.Result{}, err
 		}
-		return rules.Apply(m, tag, body)
+		res, err := rules.Apply(m, tag, body)
+		if err != nil || res.Refused() {
+			return res, err
+		}
+		return res, m.reviewCall(tag, body)
 	}
 	v, err := readMessage(tag, body)
 	if err != nil {

@@ -133,6 +133,9 @@ func (a *action) writePreview(msg *target, p *chat.LinkPreview, requestedBy chat
 	if err != nil {
 		return fsm.Result{}, err
 	}
+	if now.isCall { // it has no link, and an edit would replace its outcome
+		return a.m.repeat(a.h, msg.seq, nil)
+	}
 	obsolete := now.preview != nil && (now.preview.URL == "" || p.URL != "")
 	if requestedBy != 0 {
 		obsolete = len(msg.Edits) == 0 || slices.Max(msg.Edits) != requestedBy || now.preview != nil && now.preview.URL == p.URL
@@ -152,6 +155,7 @@ type version struct {
 	text      string
 	edited    bool // the sender has edited the text; a change of only the preview does not count
 	forwarded bool
+	isCall    bool              // the message records a call
 	preview   *chat.LinkPreview // nil if the message never had a link preview
 	replaced  bool              // the preview was set by an edit
 
@@ -174,7 +178,7 @@ func (m *Machine) versionOf(h *hot, msg *target) (version, error) {
 	e, err := rows.ReadEntry(m.tx.W, &h.Prefix, msg.seq)
 	s := rows.StructureOf(&e.View)
 	v := version{text: string(e.Text), forwarded: s.Forward != nil, preview: s.Preview, more: s.More, rewritten: s.Rewritten}
-	v.buttons, v.clicks = s.Buttons, s.Click != ""
+	v.buttons, v.clicks, v.isCall = s.Buttons, s.Click != "", s.Call != nil
 	if err != nil || len(msg.Edits) == 0 {
 		return v, err
 	}

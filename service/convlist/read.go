@@ -214,7 +214,7 @@ func feedRow(r *reads.FeedRow, nowMS int64) wire.FeedRow {
 		Hidden: r.Flags&rows.Hidden != 0, Private: r.Flags&rows.Private != 0, Blocked: r.Flags&rows.Blocks != 0,
 		Mentioned: r.Mentions > 0, Mentions: uint64(r.Mentions), Deleted: r.Deleted, ChannelArchived: r.ChannelArchived,
 		Notify: r.Notify, Threads: uint64(r.Threads), Answer: r.Answer, Here: r.Here, Excluded: r.Excluded,
-		Replies: uint64(r.Replies), Seen: r.Seen.List(),
+		Replies: uint64(r.Replies), Seen: r.Seen.List(), Call: r.Call,
 	}
 	if row.MutedUntilMS != 0 && row.MutedUntilMS <= nowMS {
 		row.MutedUntilMS = 0

@@ -35,9 +35,9 @@ func walkEditDetails(c *flat.Codec, notes []chat.Note) {
 	}
 }
 
-func usesLevel8(n chat.Note) bool { return n.Buttons != nil || n.PollClosed }
+func usesLevel8(n chat.Note) bool { return n.Buttons != nil || n.PollClosed || usesLevel9(n) }
 
-// walkControls encodes or decodes the last optional trailer of a page, which requires feature level 8.
+// walkControls encodes or decodes the optional trailer of a page that requires feature level 8.
 func walkControls(c *flat.Codec, notes []chat.Note) {
 	if !c.More(slices.ContainsFunc(notes, usesLevel8)) {
 		return

@@ -106,7 +106,7 @@ func answerFeed(dst []byte, r fsm.Reader, group uint32, req []byte) ([]byte, err
 		if details := f.Rows[i].Details; details != nil {
 			room -= details.Bytes()
 		}
-		if room < 0 {
+		if room -= callBytes(f.Rows[i].Call); room < 0 {
 			f.Rows, f.More = f.Rows[:i], true
 			break
 		}
@@ -195,6 +195,7 @@ type FeedRow struct {
 	Reacted chat.Seq // the latest unread reaction to one of the user's messages
 	Replies int      // followed threads with unread replies that neither Threads nor Mentions counts
 	Seen    rows.SeenMessages
+	Call    *chat.Call // shared, so it must not be modified
 
 	Deleted  bool // the conversation was deleted, and the caller should remove it
 	Excluded bool // the row does not match [FeedQuery.Filter], and has only its ID, version, time and role
@@ -219,7 +220,8 @@ func (r *FeedRow) walk(c *flat.Codec) {
 	hasCard, hasErased := r.Card != nil, r.Erased > 0
 	hasPicture := hasCard && r.Card.Picture != ""
 	hasAttention := r.Attention != Attention{}
-	hasLevel9 := r.Reacted != 0 || r.Replies != 0 || r.Seen != ""
+	hasUnseen := r.Reacted != 0 || r.Replies != 0 || r.Seen != ""
+	hasLevel9 := hasUnseen || r.Call != nil
 	c.Flags(&hasCard, &r.Deleted, &hasErased, &hasPicture, &hasAttention, &r.ChannelArchived, &r.Excluded, &hasLevel9)
 	flat.Uint(c, &r.Version)
 	flat.Uint(c, &r.Head)
@@ -252,6 +254,7 @@ func (r *FeedRow) walk(c *flat.Codec) {
 		flat.Uint(c, &r.Reacted)
 		flat.Count(c, &r.Replies, rows.ThreadsCounted)
 		r.Seen.Walk(c)
+		walkListedCall(c, &r.Call)
 	}
 }
 

@@ -20,7 +20,7 @@ type List struct {
 	unread    uint64
 	sealed    uint64                     // the unread messages that are in end-to-end encrypted conversations
 	version   uint64                     // the highest version of any item
-	textBytes int                        // total size of the IDs and titles
+	textBytes int                        // total size of the IDs, titles and calls
 	mentions  map[chat.ConvID][]chat.Seq // nil if no read state has the Mentioned flag
 	blocked   []chat.UserID              // as from [ReadBlocked], in ascending order
 }
@@ -143,6 +143,9 @@ func (c *Listed) addHead(r fsm.Reader, p *rows.Prefix, user chat.UserID, h *rows
 		if err == nil && c.own != "" {
 			err = c.omitOwn(r, p, user)
 		}
+		if err == nil && h.InCall {
+			err = c.addCall(r, p)
+		}
 		if h.Archived {
 			c.ChannelArchived, c.Flags, c.Attention = true, c.Flags&^rows.Unread|rows.Hidden, Attention{Notify: c.Notify}
 			c.replies = nil
@@ -198,7 +201,7 @@ func (l *List) summarize(r fsm.Reader) error {
 			}
 		}
 		l.version = max(l.version, c.Version)
-		l.textBytes += len(c.Conv) + len(c.card.Title)
+		l.textBytes += len(c.Conv) + len(c.card.Title) + callBytes(c.Call)
 		mentioned = mentioned || c.mentioned
 		if c.Flags&rows.Blocks != 0 && !chat.IsPrivate(c.Conv) {
 			l.blocked = append(l.blocked, rows.PeerOf(c.Conv, l.user))

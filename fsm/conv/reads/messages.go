@@ -221,6 +221,7 @@ func (m *Messages) walkNotes(c *flat.Codec) {
 	walkEditDetails(c, m.Notes)
 	walkOwnOthers(c, m.Notes)
 	walkControls(c, m.Notes)
+	walkCallSummaries(c, m.Notes)
 }
 
 // DecodeMessages decodes the output of [AppendMessages].

@@ -18,7 +18,7 @@ func takeMetadata(n *chat.Note, edit *rows.Stored) {
 		return
 	}
 	n.ContentType, n.Data, n.More, n.Streamed = string(edit.ContentType), s.Data, s.More, s.Streamed
-	n.Buttons = s.Buttons
+	n.Buttons, n.Call = s.Buttons, s.Call
 }
 
 // fitPreview subtracts the size of a message's link preview from `room`, the number of bytes left in the response, and returns

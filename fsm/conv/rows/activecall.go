@@ -14,7 +14,7 @@ const (
 	CallHostURLBytesMax = 2048
 )
 
-// ActiveCall is the row of a conversation's voice or video call, which exists only until the call ends. It requires feature level 9.
+// ActiveCall is the row of a conversation's voice or video call, which is deleted when its outcome is recorded. It requires feature level 9.
 // These rows have a key area of their own, so that a leader finds them without a scan of its conversations.
 type ActiveCall struct {
 	Conv        chat.ConvID
@@ -25,7 +25,8 @@ type ActiveCall struct {
 	RingUntilMS int64         // 0 if the call does not ring
 	AnsweredMS  int64         // when a second user first joined
 	AloneMS     int64         // since when one seat is taken; 0 while more are
-	Declined    []chat.UserID // the users who have declined or left while the call was ringing
+	EndedMS     int64         // set between the end of the call and the entry that records its outcome
+	Declined    []chat.UserID // the users who have declined or left, if the call rings
 	Host        CallHost      // zero until the first offer
 	Epoch       uint64        // the number of times that Host was set
 	Seats       [chat.CallSeatsMax]Seat
@@ -57,6 +58,7 @@ func (v *ActiveCall) walk(c *flat.Codec) {
 	flat.Uint(c, &v.RingUntilMS)
 	flat.Uint(c, &v.AnsweredMS)
 	flat.Uint(c, &v.AloneMS)
+	flat.Uint(c, &v.EndedMS)
 	flat.Str8s(c, &v.Declined, CallDeclinedMax)
 	flat.Str8(c, &v.Host.Node)
 	flat.Str(c, &v.Host.URL, CallHostURLBytesMax)

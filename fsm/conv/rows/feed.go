@@ -131,6 +131,7 @@ type Head struct {
 	Called    Called
 	Archived  bool // as in [Conv]; unrelated to the personal flag [Archived]
 	Awake     bool // the list indexes of the members show the conversation's slot as active, or soon will; see [Awake]
+	InCall    bool // the conversation has an [ActiveCall] row, which lists then read too; feature level 9
 }
 
 func (h *Head) walk(c *flat.Codec) {
@@ -139,7 +140,8 @@ func (h *Head) walk(c *flat.Codec) {
 	flat.Uint(c, &h.CardIndex)
 	h.Card.Walk(c)
 	a := &h.Annotated
-	longest := h.Archived || h.Awake || h.Card.Picture != "" || a.Quiet != 0 || a.Answer != 0 || h.Called != Called{}
+	hasFlags := h.Archived || h.Awake || h.InCall
+	longest := hasFlags || h.Card.Picture != "" || a.Quiet != 0 || a.Answer != 0 || h.Called != Called{}
 	if c.More(h.Trimmed != 0 || a.Since != 0 || a.Deleted != 0 || longest) {
 		flat.Uint(c, &h.Trimmed)
 	}
@@ -156,8 +158,8 @@ func (h *Head) walk(c *flat.Codec) {
 		flat.Uint(c, &h.Called.All)
 		flat.Uint(c, &h.Called.Here)
 	}
-	if c.More(h.Archived || h.Awake) { // levels 5 and 6
-		c.Flags(&h.Archived, &h.Awake)
+	if c.More(hasFlags) { // levels 5, 6 and 9
+		c.Flags(&h.Archived, &h.Awake, &h.InCall)
 	}
 }
 

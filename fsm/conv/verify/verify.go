@@ -50,7 +50,7 @@ func Group(r fsm.Reader, group uint32) (Totals, error) {
 		}
 		if place == nil {
 			return out, cmp.Or(feeds.check(r, group), countSummaries(r, group, summaries), countFiles(r, group, files), countListings(r, group, listed),
-				changes.Verify(r, group), checkListRows(r, group, feeds.awake))
+				changes.Verify(r, group), checkListRows(r, group, feeds.awake), checkCallOwners(r, group))
 		}
 		v := verifier{
 			r: r, group: group, prefix: *rows.PrefixAt(group, place), users: map[chat.UserID]*rows.Member{},
@@ -62,6 +62,9 @@ func Group(r fsm.Reader, group uint32) (Totals, error) {
 			return out, err
 		}
 		if err := v.feedRows(&feeds); err != nil {
+			return out, err
+		}
+		if err := v.checkActiveCall(); err != nil {
 			return out, err
 		}
 		if v.summarized {
