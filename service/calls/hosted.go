@@ -8,6 +8,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/shard/router"
 )
@@ -88,9 +89,11 @@ func (h *host) renew(key hosting, connections []*connection) error {
 	return err
 }
 
-// release removes this server from a call's row. The new epoch makes the participants send offers at once.
+// release removes this server's URL from a call's row, which leaves the call without a host. The new epoch makes the participants send
+// offers at once.
 func (h *host) release(ctx context.Context, key hosting) {
-	if _, err := propose(ctx, h.deps.Backend, key.conv, conv.HostCall{Conv: key.conv, Call: key.call, Epoch: key.epoch}); err != nil {
+	cmd := conv.HostCall{Conv: key.conv, Call: key.call, Epoch: key.epoch, Host: rows.CallHost{Node: h.deps.Self.Node}}
+	if _, err := propose(ctx, h.deps.Backend, key.conv, cmd); err != nil {
 		h.deps.Logger.Debug("cannot hand a call over; its participants will notice the end of its media", "conv", key.conv, "err", err)
 	}
 }

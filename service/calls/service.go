@@ -182,5 +182,5 @@ func errSeatLost() error {
 }
 
 func errEnded() error {
-	return chat.E("call", chat.NotFound, "the call has ended", nil).WithReason(chat.ReasonCallEnded)
+	return chat.E("call", chat.Invalid, "this call has ended", nil).WithReason(chat.ReasonCallEnded)
 }

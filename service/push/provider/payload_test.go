@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/chatnode/chatnode/service/push"
 	"github.com/chatnode/chatnode/service/push/pushtest"
@@ -15,6 +16,8 @@ func TestPayloadsOfApps(t *testing.T) {
 	plain := push.Notice{User: "amy", Conv: "tea", Seq: 17, Thread: 4, TimeMS: 1760000000123, Title: "Sam", Text: "{}", Unread: 2, Badge: 9}
 	sealed, read := plain, plain
 	sealed.Text, sealed.Sealed, read.Read = "", &push.Sealed{Text: "x"}, true
+	ringing := plain
+	ringing.RingUntilMS, ringing.Lifetime = 1760000045123, 44500*time.Millisecond
 	usual, dataOnly := &push.Target{}, &push.Target{AppOptions: push.AppOptions{DataOnly: true, Channel: "messages"}}
 	for name, tt := range map[string]struct {
 		payload any
@@ -32,6 +35,7 @@ func TestPayloadsOfApps(t *testing.T) {
 		"FCM, data only": {fcmMessage(dataOnly, &plain), []string{
 			`"badge":"2","body":` + jsonText(fields), `"channelId":"messages"`, `"message":"{}"`, `"alert"`,
 		}, `"notification"`},
+		"FCM, call": {fcmMessage(usual, &ringing), []string{`"ttl":"44s"`, `"apns-expiration":"1760000045"`, `"ring_until":"1760000045123"`}, "86400"},
 		"FCM, read": {fcmMessage(dataOnly, &read), []string{`"read":"true"`}, `"title"`}, // Expo would display it
 	} {
 		got := jsonText(tt.payload)

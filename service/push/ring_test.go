@@ -1,0 +1,92 @@
+package push
+
+import (
+	"context"
+	"fmt"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm/conv"
+	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/fsm/user"
+)
+
+func (w *testCluster) call(c chat.ConvID, from chat.UserID) {
+	w.Helper()
+	w.must(string(c), conv.JoinCall{Conv: c, User: from, Device: "phone", ClientID: w.id()})
+}
+
+// lifetimes records the lifetime of the latest notice of each conversation.
+type lifetimes struct {
+	*testCluster
+	of map[chat.ConvID]time.Duration
+}
+
+func (l lifetimes) Send(ctx context.Context, t *Target, n *Notice) Outcome {
+	l.set(func() { l.of[n.Conv] = n.Lifetime })
+	return l.testCluster.Send(ctx, t, n)
+}
+
+// Bob is at his laptop, and has unread messages in two conversations when a call starts in one of them. Only the call hurries.
+func TestRingingCallIsNotifiedAtOnce(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestCluster(t)
+		sent := lifetimes{w, map[chat.ConvID]time.Duration{}}
+		w.stop()
+		w.change = func(d *Deps) { d.Sender = sent }
+		w.start()
+		w.create("tea", "ann", "bob")
+		w.create("cake", "ann", "bob")
+		w.subscribe("bob", "phone")
+		w.set(func() { w.active["bob"] = []chat.DeviceID{"laptop"} })
+		w.wait(2 * time.Minute)
+		w.say("cake", "ann")
+		w.must("tea", conv.Append{Conv: "tea", Sender: "ann", Device: "phone", ClientID: w.id(), Text: "hello", Mentions: []chat.UserID{"bob"}})
+		w.wait(10 * time.Second)
+		w.heard(map[string][]chat.Seq{})
+
+		w.call("tea", "ann")
+		w.wait(100 * time.Millisecond)
+		w.heard(map[string][]chat.Seq{"bob tea": {3}})
+
+		w.say("tea", "ann") // a message during the ringing waits as usual
+		w.wait(10 * time.Second)
+		w.heard(map[string][]chat.Seq{})
+		if got := sent.of["tea"]; got > chat.CallRingTime || got < chat.CallRingTime-time.Second {
+			t.Errorf("the call's notice lives for %v, want the rest of %v", got, chat.CallRingTime)
+		}
+		w.wait(time.Minute)
+		w.heard(map[string][]chat.Seq{"bob cake": {2}, "bob tea": {4}})
+		if sent.of["tea"] != 0 || sent.of["cake"] != 0 {
+			t.Errorf("the notices of messages have the lifetimes %v, want the default", sent.of)
+		}
+	})
+}
+
+func TestRingingRespectsMutesBlocksAndDoNotDisturb(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestCluster(t)
+		members := []chat.UserID{"bob", "muter", "blocker", "sleeper"}
+		w.create("tea", "ann", members...)
+		direct := chat.DirectID("ann", "blocker")
+		w.write(direct, "blocker", conv.Append{Direct: "ann"})
+		for _, u := range members {
+			w.subscribe(u, "phone")
+		}
+		later := time.Now().Add(time.Hour).UnixMilli()
+		w.must("tea", conv.SetMark{Conv: "tea", User: "muter", Device: "phone", Mute: true, MutedUntilMS: later})
+		w.must(string(direct), conv.SetMark{Conv: direct, User: "blocker", Device: "phone", Mask: rows.Blocks, Flags: rows.Blocks})
+		w.must("sleeper", user.SetAvailability{User: "sleeper", Name: user.DoNotDisturbRow, Value: fmt.Sprintf(`{"until_ms":%d}`, later)})
+		w.wait(time.Minute)
+
+		w.call("tea", "ann")
+		w.wait(time.Second)
+		w.heard(map[string][]chat.Seq{"bob tea": {2}})
+		w.wait(2 * time.Minute)
+		w.heard(map[string][]chat.Seq{})
+	})
+}
