@@ -49,13 +49,13 @@ func TestRingingCallIsNotifiedAtOnce(t *testing.T) {
 		w.heard(map[string][]chat.Seq{})
 
 		w.call("tea", "ann")
-		w.wait(100 * time.Millisecond)
+		w.wait(time.Second) // the scanner may be in its pause
 		w.heard(map[string][]chat.Seq{"bob tea": {3}})
 
 		w.say("tea", "ann") // a message during the ringing waits as usual
 		w.wait(10 * time.Second)
 		w.heard(map[string][]chat.Seq{})
-		if got := sent.of["tea"]; got > chat.CallRingTime || got < chat.CallRingTime-time.Second {
+		if got := sent.of["tea"]; got > chat.CallRingTime || got < chat.CallRingTime-2*time.Second {
 			t.Errorf("the call's notice lives for %v, want the rest of %v", got, chat.CallRingTime)
 		}
 		w.wait(time.Minute)

@@ -173,6 +173,7 @@ var guestProbes = []verb{
 	{"POST", "/v1/conversations", "", `{"kind":"direct","to":"USER"}`, ""},
 	{"POST", "/v1/conversations", "create", `{"conv":"CONV","kind":"group"}`, ""},
 	{"POST", "/v1/conversations/d~USER~gil/messages", "", `{"to":"USER","text":"hello"}`, ""},
+	{"POST", "/v1/conversations/d~USER~gil/call", "", `{"to":"USER"}`, ""},
 	{"PATCH", "/v1/feed/d~USER~gil", "", `{"blocked":true}`, ""},
 	{"POST", "/v1/conversations/project/messages", "", `{"forward":{"conv":"CONV","seq":6}}`, ""},
 	{"POST", "/v1/conversations/project/members", "", `{"changes":[{"user":"USER","role":"writer"}]}`, ""},

@@ -70,6 +70,7 @@ var identityCases = map[string]identityCase{
 	"POST conversations to":                 names(`tom POST conversations {"kind":"direct","to":"ID"}`),
 	"frame create to":                       names(`tom frame {"type":"create","kind":"direct","to":"ID"}`),
 	"POST conversations/{conv}/messages to": names(`tom POST conversations/d~ID~tom/messages {"to":"ID","text":"hello"}`),
+	"POST conversations/{conv}/call to":     names(`tom POST conversations/d~ID~tom/call {"to":"ID"}`),
 	"frame send to":                         names(`tom frame {"type":"send","to":"ID","text":"hello"}`),
 
 	"POST conversations/{conv}/messages mentions": acts(`tom POST conversations/CONV/messages {"text":"ping","mentions":["ID"]}`,

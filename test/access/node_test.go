@@ -63,7 +63,7 @@ func startOn(t *testing.T, machine node.Machine, settings ...func(*node.Config))
 	cfg := node.Default()
 	cfg.NodeID, cfg.DataDir = "n1", filepath.Join(t.TempDir(), "n1")
 	cfg.Listen = node.Listen{Client: "127.0.0.1:0", Peer: "127.0.0.1:0"}
-	cfg.Auth.Secret = secret
+	cfg.Auth.Secret, cfg.Calls.Listen = secret, "127.0.0.1:0"
 	cfg.Storage.ReserveBytes, cfg.Cluster.Groups, cfg.Cluster.Replicas = 1<<20, 2, 1
 	for _, set := range settings {
 		set(&cfg)

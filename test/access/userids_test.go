@@ -20,7 +20,7 @@ const notUserIDs = `
 	?cursor ?wait ?zone {address} {conv} {device} {emoji} {file} {handle} {id} {invitation} {name} {provider} {secret} {token} {webhook}
 	about alt archive avatar avoid blur box challenge channel click cluster code content_type conv convs cursor detail device device_name email email_proof
 	emoji end endpoint file handle hash have id image invitation join key key_name auth p256dh label languages local_time locale logo logout_token name
-	new_password node options origin overlap page password payload prefix preview reason reference refresh_token roles scim_group scopes secret sha256
+	new_password node options origin overlap page password payload prefix preview reason reference refresh_token roles scim_group scopes sdp seat_id secret sha256
 	skip_event slack_id slots source start state style text ticket title token topic traceparent type url usage value verifier wait wave zone
 	header:Idempotency-Key header:Chatnode-Device header:Chatnode-Copy header:Last-Event-ID header:Range header:Repr-Digest header:Upload-Metadata`
 
