@@ -1,4 +1,3 @@
-import { Calls } from "./calls.js";
 import { asChatError, ChatError } from "./errors.js";
 import { Feed, type FeedOptions } from "./feed.js";
 import { History } from "./history.js";
@@ -13,6 +12,7 @@ import { permissions } from "./permissions.js";
 import { Outbox } from "./outbox.js";
 import { Presence, type PresenceState } from "./presence.js";
 import type { Ack, Change, Entry, FeedPage, Found, Frame, Info, Invitation, Level, Mark, Page, Proof, Receipt, Role, Settings, Welcome } from "./protocol.js";
+import { Requests } from "./requests.js";
 import { tell, withTimeout, type Timer } from "./retry.js";
 import type { Sealer } from "./sealer.js";
 import type { SocketClass, Write } from "./socket.js";
@@ -56,7 +56,7 @@ export class Client<S extends Sealer = Sealer> {
   private readonly subscriptions: Subscriptions;
   private readonly feeds = new Set<Feed>();
   private readonly histories = new Map<string, History>();
-  private readonly calls: Calls;
+  private readonly requests: Requests;
   private readonly outgoing: Outbox;
   private readonly marks: Marks;
   /** @internal */
@@ -111,7 +111,7 @@ export class Client<S extends Sealer = Sealer> {
       const message = `${feature} requires feature level ${level}: see chatnode upgrade`;
       queueMicrotask(() => answer({ type: "error", code: "invalid", reason: "upgrade_required", message }));
     };
-    this.calls = new Calls(write, requestWithin);
+    this.requests = new Requests(write, requestWithin);
     const discarded = (message: Outgoing) => this.emit("discarded", message);
     const args = [write, (message: Outgoing) => this.sent(message), storage, sendWithin, this.sealed, () => this.cluster, discarded] as const;
     this.outgoing = outbox?.(...args) ?? new Outbox(...args);
@@ -131,7 +131,7 @@ export class Client<S extends Sealer = Sealer> {
       disconnected: () => this.disconnected(),
       stopped: (error) => {
         this.disconnected();
-        this.calls.stop(error);
+        this.requests.stop(error);
         this.outgoing.stop(error);
       },
       hidden: () => this.marks.flush(),
@@ -473,7 +473,7 @@ export class Client<S extends Sealer = Sealer> {
     const { phase, error } = this.state;
     if (phase === "closed" || phase === "stopped") throw error;
     if (/^(set|follow|unfollow)$/.test(request.type)) request = { id: newID(), ...request }; // the same for every retry
-    return (await this.calls.ask(request)) as T;
+    return (await this.requests.ask(request)) as T;
   }
 
   /**
@@ -524,7 +524,7 @@ export class Client<S extends Sealer = Sealer> {
     this.marks.flush();
     this.link.close();
     this.stop();
-    this.calls.stop(this.state.error!);
+    this.requests.stop(this.state.error!);
     this.presence.disconnected();
     this.outgoing.close();
     for (const subscription of [...this.subscriptions.all]) subscription.close();
@@ -555,7 +555,7 @@ export class Client<S extends Sealer = Sealer> {
     const now = (this.cluster = welcome.cluster ?? was ?? "");
     if (isOtherCluster(was, now)) this.restored(now);
     if (welcome.features?.includes("presence")) this.presence.connected(); // first, or a queued read receipt would reveal an invisible user
-    this.calls.connected();
+    this.requests.connected();
     this.outgoing.connected();
     void this.outgoing.load(welcome.user);
     for (const subscription of this.subscriptions.all) subscription.open();
@@ -567,7 +567,7 @@ export class Client<S extends Sealer = Sealer> {
   /** Handles a restore from backup. Subscriptions stay closed until their histories have been compared with the server's. */
   private restored(cluster: string): void {
     this.marks.flush();
-    this.calls.restored();
+    this.requests.restored();
     this.outgoing.restored();
     for (const feed of this.feeds) feed.restored();
     for (const history of this.histories.values()) void history.start();
@@ -581,7 +581,7 @@ export class Client<S extends Sealer = Sealer> {
   }
 
   private disconnected(): void {
-    this.calls.disconnected();
+    this.requests.disconnected();
     this.presence.disconnected();
     this.outgoing.disconnected();
     for (const subscription of this.subscriptions.all) subscription.disconnected();

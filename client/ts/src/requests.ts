@@ -19,7 +19,7 @@ const wiredMax = 60; // the server accepts 64 concurrent requests of most types
 const callsMax = 10_000;
 
 /** Tracks the pending requests other than sends. Each is retried until it gets a response or times out. */
-export class Calls {
+export class Requests {
   private readonly calls = new Set<Call>();
   private online = false;
   private wired = 0;
