@@ -15,6 +15,8 @@ export interface HttpRequest {
   signal?: AbortSignal;
   /** The time limit for the whole response, in milliseconds. The default is 30 seconds, or none if there is a `signal`. */
   timeout?: number;
+  /** Lets a small request finish after its page has been closed. */
+  keepalive?: boolean;
 }
 
 /** Calls a route of the HTTP API (docs/reference/http-api.md), and returns the parsed JSON response. */
@@ -24,7 +26,7 @@ export async function http<T>(base: string, method: string, path: string, reques
   if (request.key) headers["Idempotency-Key"] = request.key;
   const { signal, timeout = signal ? Infinity : within } = request;
   const controller = new AbortController();
-  const init = { method, headers, signal: controller.signal, body: JSON.stringify(request.body) };
+  const init = { method, headers, signal: controller.signal, body: JSON.stringify(request.body), keepalive: request.keepalive };
   const abort = () => controller.abort();
   const timer = timeout < 2 ** 31 ? setTimeout(abort, timeout) : undefined;
   if (signal?.aborted) abort();

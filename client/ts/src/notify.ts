@@ -17,7 +17,7 @@ export function notifyOf({ notify, kind }: Pick<FeedRow, "notify" | "kind">, gro
 }
 
 /** Returns whether the user has left, hidden or deleted a conversation, so that nothing in it is meant for them. */
-const isDismissed = (row: FeedRow): boolean => row.role === "none" || !!row.hidden || !!row.deleted;
+export const isDismissed = (row: FeedRow): boolean => row.role === "none" || !!row.hidden || !!row.deleted;
 
 /** Returns whether nothing in a conversation notifies the user at the time `now`. */
 export function isSilenced(row: FeedRow, groups: Notify | undefined, now: number): boolean {

@@ -21,10 +21,10 @@ export interface ActionTarget {
 
 type Counts = TimelineMessage["reactions"];
 
-/** Returns whether the author of a message may change its text. A forward, a poll and a click must stay as they were sent. */
+/** Returns whether the author of a message may change its text. A forward, a poll, a click and a call must stay as they were sent. */
 export function isEditable(entry: Entry): boolean {
-  const { forward, poll, click } = structureOf(entry);
-  return !(forward || poll || click);
+  const { forward, poll, click, call } = structureOf(entry);
+  return ![forward, poll, click, call].some(Boolean);
 }
 
 /** Returns the actions that a message offers to the user `me`, in the order of a menu. */

@@ -1,0 +1,59 @@
+// The HTTP routes of calls.
+import type { Client } from "../client.js";
+import type { ChatError } from "../errors.js";
+import { newID } from "../ids.js";
+import { partnerOf } from "../names.js";
+import type { Call } from "../protocol.js";
+import { pauseAfter } from "../retry.js";
+
+/** A place in a call, which one device holds. */
+export interface Seat {
+  call: Call;
+  seat: number;
+  /** Distinguishes this use of the seat from earlier and later ones. */
+  seat_id: string;
+}
+
+const responseWithin = 8000; // ms; long enough for the election of a leader, or for a server to take a call over
+const retriesMax = 4;
+
+const pathOf = (conv: string, action = "") => `/v1/conversations/${encodeURIComponent(conv)}/call${action}`;
+
+/** Resolves after `ms`. */
+export const pause = (ms: number): Promise<void> => new Promise((done) => setTimeout(done, ms));
+
+/** Sends a command, and repeats it with the same key after temporary errors, for as long as it is `wanted`. */
+async function command<T>(client: Client, path: string, body: object, wanted = () => true): Promise<T> {
+  // With keepalive, a request that leaves a call outlives its page.
+  const request = { key: newID(), timeout: responseWithin, keepalive: true };
+  for (let retries = 0; ; retries++) {
+    try {
+      return await client.http<T>("POST", path, body, request);
+    } catch (error) {
+      if (!(error as ChatError).retry || retries === retriesMax) throw error;
+      await pause(pauseAfter(error as ChatError, retries));
+      if (!wanted()) throw error;
+    }
+  }
+}
+
+/** Starts a call or joins the active one. With `call`, it never starts one. */
+export function takeSeat(client: Client, conv: string, how: { call?: number; video?: boolean; take_over?: boolean }, wanted: () => boolean): Promise<Seat> {
+  const to = partnerOf(conv, client.user) || undefined; // creates the direct conversation if nobody has written in it yet
+  return command(client, pathOf(conv), { ...how, to }, wanted);
+}
+
+/** Frees a seat, unless a later join has taken it. */
+export function leaveSeat(client: Client, conv: string, { call, seat_id }: Seat): Promise<void> {
+  return command(client, pathOf(conv, "/leave"), { call: call.id, seat_id });
+}
+
+/** Declines a call, which stops ringing on all of the user's devices. It has no effect if the user has already answered on one of them. */
+export function declineCall(client: Client, conv: string, call: number): Promise<void> {
+  return command(client, pathOf(conv, "/leave"), { call });
+}
+
+/** Exchanges an offer for the answer of the call's host. It is not repeated, because every failure leads to a new offer. */
+export function sendOffer(client: Client, conv: string, { call, seat_id }: Seat, sdp: string): Promise<{ sdp: string; epoch: number }> {
+  return client.http("POST", pathOf(conv, "/offer"), { call: call.id, seat_id, sdp }, { key: newID(), timeout: responseWithin });
+}
