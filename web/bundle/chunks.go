@@ -25,6 +25,7 @@ var chunks = map[string][]string{
 		"channels/references.js", "conversation/topic.js", "moderation/reports-notice.js", "scheduled/buttons.js",
 		"list/list-footer.js", "list/more-unread.js", "list/row-delivery.js", "list/sidebar-menus.js",
 		"notifications/conversation-menu.js", "search/quick-switcher.js", "shell/background.js", "state/device-sync.js", "ui/menu.js",
+		"calls/header-buttons.js",
 	},
 	"js/lazy/sharing.js": {"composer/draft-preview.js", "messages/delete-dialog.js", "messages/forward.js", "messages/link-preview.js", "messages/reactions.js"},
 	// What ui/lazy.js loads together with every component.
@@ -37,6 +38,7 @@ var chunks = map[string][]string{
 		"settings/settings.js", "settings/status-dialog.js", "shell/restored.js", "shell/shortcuts-dialog.js",
 	},
 	"js/lazy/attach.js":        {"composer/attach-url-dialog.js"},
+	"js/lazy/calls.js":         {"calls/layer.js"},
 	"js/lazy/files/index.js":   {"attachments/index.js", "../sdk/media/file-client.js"},
 	"js/lazy/files/later.js":   {"attachments/gallery.js", "attachments/picture-editor.js", "attachments/viewer.js", "../sdk/media/draw.js"},
 	"js/lazy/install.js":       {"pwa/install-prompt.js", "pwa/keep-page.js"},

@@ -1,4 +1,3 @@
-import { Calls } from "./calls.js";
 import { asChatError, ChatError } from "./errors.js";
 import { Feed } from "./feed.js";
 import { History } from "./history.js";
@@ -10,6 +9,7 @@ import { Nodes } from "./nodes.js";
 import { permissions } from "./permissions.js";
 import { Outbox } from "./outbox.js";
 import { Presence } from "./presence.js";
+import { Requests } from "./requests.js";
 import { tell, withTimeout } from "./retry.js";
 import { MemoryStorage } from "./storage.js";
 import { Subscriptions } from "./subscriptions.js";
@@ -44,7 +44,7 @@ export class Client {
     subscriptions;
     feeds = new Set();
     histories = new Map();
-    calls;
+    requests;
     outgoing;
     marks;
     /** @internal */
@@ -99,7 +99,7 @@ export class Client {
             const message = `${feature} requires feature level ${level}: see chatnode upgrade`;
             queueMicrotask(() => answer({ type: "error", code: "invalid", reason: "upgrade_required", message }));
         };
-        this.calls = new Calls(write, requestWithin);
+        this.requests = new Requests(write, requestWithin);
         const discarded = (message) => this.emit("discarded", message);
         const args = [write, (message) => this.sent(message), storage, sendWithin, this.sealed, () => this.cluster, discarded];
         this.outgoing = outbox?.(...args) ?? new Outbox(...args);
@@ -120,7 +120,7 @@ export class Client {
             disconnected: () => this.disconnected(),
             stopped: (error) => {
                 this.disconnected();
-                this.calls.stop(error);
+                this.requests.stop(error);
                 this.outgoing.stop(error);
             },
             hidden: () => this.marks.flush(),
@@ -424,7 +424,7 @@ export class Client {
             throw error;
         if (/^(set|follow|unfollow)$/.test(request.type))
             request = { id: newID(), ...request }; // the same for every retry
-        return (await this.calls.ask(request));
+        return (await this.requests.ask(request));
     }
     /**
      * Calls a route of the HTTP API as this user, and returns the parsed JSON response. With this method, a client can take the place of a
@@ -474,7 +474,7 @@ export class Client {
         this.marks.flush();
         this.link.close();
         this.stop();
-        this.calls.stop(this.state.error);
+        this.requests.stop(this.state.error);
         this.presence.disconnected();
         this.outgoing.close();
         for (const subscription of [...this.subscriptions.all])
@@ -509,7 +509,7 @@ export class Client {
             this.restored(now);
         if (welcome.features?.includes("presence"))
             this.presence.connected(); // first, or a queued read receipt would reveal an invisible user
-        this.calls.connected();
+        this.requests.connected();
         this.outgoing.connected();
         void this.outgoing.load(welcome.user);
         for (const subscription of this.subscriptions.all)
@@ -524,7 +524,7 @@ export class Client {
     /** Handles a restore from backup. Subscriptions stay closed until their histories have been compared with the server's. */
     restored(cluster) {
         this.marks.flush();
-        this.calls.restored();
+        this.requests.restored();
         this.outgoing.restored();
         for (const feed of this.feeds)
             feed.restored();
@@ -536,7 +536,7 @@ export class Client {
         this.emit("restored", cluster);
     }
     disconnected() {
-        this.calls.disconnected();
+        this.requests.disconnected();
         this.presence.disconnected();
         this.outgoing.disconnected();
         for (const subscription of this.subscriptions.all)

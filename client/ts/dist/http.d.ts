@@ -10,6 +10,8 @@ export interface HttpRequest {
     signal?: AbortSignal;
     /** The time limit for the whole response, in milliseconds. The default is 30 seconds, or none if there is a `signal`. */
     timeout?: number;
+    /** Lets a small request finish after its page has been closed. */
+    keepalive?: boolean;
 }
 /** Calls a route of the HTTP API (docs/reference/http-api.md), and returns the parsed JSON response. */
 export declare function http<T>(base: string, method: string, path: string, request?: HttpRequest, within?: number): Promise<T>;

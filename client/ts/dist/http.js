@@ -10,7 +10,7 @@ export async function http(base, method, path, request = {}, within = answerWith
         headers["Idempotency-Key"] = request.key;
     const { signal, timeout = signal ? Infinity : within } = request;
     const controller = new AbortController();
-    const init = { method, headers, signal: controller.signal, body: JSON.stringify(request.body) };
+    const init = { method, headers, signal: controller.signal, body: JSON.stringify(request.body), keepalive: request.keepalive };
     const abort = () => controller.abort();
     const timer = timeout < 2 ** 31 ? setTimeout(abort, timeout) : undefined;
     if (signal?.aborted)

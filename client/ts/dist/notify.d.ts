@@ -7,6 +7,8 @@ export declare const mutedForever: number;
  * and a channel notifies at most for mentions.
  */
 export declare function notifyOf({ notify, kind }: Pick<FeedRow, "notify" | "kind">, groups?: Notify): Notify;
+/** Returns whether the user has left, hidden or deleted a conversation, so that nothing in it is meant for them. */
+export declare const isDismissed: (row: FeedRow) => boolean;
 /** Returns whether nothing in a conversation notifies the user at the time `now`. */
 export declare function isSilenced(row: FeedRow, groups: Notify | undefined, now: number): boolean;
 /**

@@ -13,7 +13,7 @@ export function notifyOf({ notify, kind }, groups) {
     return kind === "channel" || (kind !== "direct" && groups === "mentions") ? "mentions" : "all";
 }
 /** Returns whether the user has left, hidden or deleted a conversation, so that nothing in it is meant for them. */
-const isDismissed = (row) => row.role === "none" || !!row.hidden || !!row.deleted;
+export const isDismissed = (row) => row.role === "none" || !!row.hidden || !!row.deleted;
 /** Returns whether nothing in a conversation notifies the user at the time `now`. */
 export function isSilenced(row, groups, now) {
     return isDismissed(row) || (row.muted_until ?? 0) > now || notifyOf(row, groups) === "none";

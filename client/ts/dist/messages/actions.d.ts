@@ -12,7 +12,7 @@ export interface ActionTarget {
     amend?(this: void, change: Entry): void;
 }
 type Counts = TimelineMessage["reactions"];
-/** Returns whether the author of a message may change its text. A forward, a poll and a click must stay as they were sent. */
+/** Returns whether the author of a message may change its text. A forward, a poll, a click and a call must stay as they were sent. */
 export declare function isEditable(entry: Entry): boolean;
 /** Returns the actions that a message offers to the user `me`, in the order of a menu. */
 export declare function offeredActions({ sender, deleted, text, entry }: TimelineMessage, may: Permissions, me: string): MessageAction[];

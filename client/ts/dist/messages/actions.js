@@ -1,10 +1,10 @@
 import { isPrivate, structureOf } from "../message.js";
 import { countReaction, sameReaction } from "../reactions.js";
 import { requireConnection } from "./connected.js";
-/** Returns whether the author of a message may change its text. A forward, a poll and a click must stay as they were sent. */
+/** Returns whether the author of a message may change its text. A forward, a poll, a click and a call must stay as they were sent. */
 export function isEditable(entry) {
-    const { forward, poll, click } = structureOf(entry);
-    return !(forward || poll || click);
+    const { forward, poll, click, call } = structureOf(entry);
+    return ![forward, poll, click, call].some(Boolean);
 }
 /** Returns the actions that a message offers to the user `me`, in the order of a menu. */
 export function offeredActions({ sender, deleted, text, entry }, may, me) {

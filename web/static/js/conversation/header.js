@@ -10,6 +10,7 @@ import { IconButton } from "../ui/icon-button.js";
 import { Icon } from "../ui/icons.js";
 import { lazy } from "../ui/lazy.js";
 
+const CallButtons = lazy(() => import("../calls/header-buttons.js"), "CallButtons", "idle");
 const Topic = lazy(() => import("./topic.js"), "Topic", "idle");
 const HistoryAlert = lazy(() => import("./history-alert.js"), "HistoryAlert", "idle");
 
@@ -30,6 +31,7 @@ export function Header({ model, room, title, open, panel, onBack }) {
           ${visibility && html`<${Icon} name=${visibility.name} s />${visibility.label} · `}${about(model, room)}</small></span>
     </button>
     ${room.info?.topic && html`<${Topic} text=${room.info.topic} />`}
+    ${model.has("calls") && html`<${CallButtons} model=${model} room=${room} />`}
     ${model.has("search") && tool("search", "search", t("common.search"), { hint: `${keyName("Ctrl")} F`, "aria-pressed": null })}
     ${room.info?.pinned?.length > 0 && tool("pins", "pin", t("conversation.pinnedMessages"))}
     ${verification === "broken" && html`<${HistoryAlert} pressed=${open === "history"} onClick=${panel("history")} />`}

@@ -101,6 +101,12 @@ const byReason = {
   schedule_revoked: () => t("error.scheduleRevoked"),
   schedule_missed: () => t("error.scheduleMissed"),
 
+  call_full: ({ limit }) => t("error.callFull", { limit }),
+  call_ended: () => t("error.callEnded"),
+  call_answered_elsewhere: () => t("error.callAnsweredElsewhere"),
+  call_seat_lost: () => t("error.callSeatLost"),
+  calls_disabled: () => t("error.callsDisabled"),
+
   file_too_large: ({ limit }) => t("error.fileTooLarge", { size: formatSize(limit) }),
   storage_quota_exceeded: ({ limit }) => t("error.storageQuotaExceeded", { size: formatSize(limit) }),
   too_many_uploads: () => t("error.tooManyUploads"),

@@ -102,6 +102,7 @@ export function ConversationRow({ model, room, open, go, tabindex }) {
       <b class="cut" dir="auto" translate="no">${title}</b>
       ${visibility && html`<${Icon} ...${visibility} s />`}
       ${room.private && html`<${Icon} name="lock" s label=${t("common.encrypted")} />`}
+      ${room.row.call && html`<${Icon} name="call" s label=${t("calls.inProgress")} />`}
       ${notify === "none" && html`<${Icon} name="mute" s label=${t("list.muted")} />`}
       ${notify === "mentions" && room.row.notify === notify && html`<${Icon} name="at" s label=${t("list.mentionsOnly")} />`}
       <time class="num">${shortTime(last ? writtenAt(last) : time)}</time>

@@ -90,6 +90,7 @@ function Row({ model, room, open, onName }) {
       ${visibility ? html`<${Icon} ...${visibility} />` : html`<${RoomAvatar} model=${model} room=${room} size="xs" />`}
       <span class="cut grow" dir="auto" translate="no" title=${title}>${title}</span>
       ${room.private && html`<${Icon} name="lock" s label=${t("common.encrypted")} />`}
+      ${room.row.call && html`<${Icon} name="call" s label=${t("calls.inProgress")} />`}
       ${!open && shownDraft(room) && html`<${Icon} name="edit" s label=${t("sidebar.draft")} />`}
       ${room.failed && html`<${DeliveryStatus} state="failed" />`}
       ${muted && html`<${Icon} name="mute" s label=${t("list.muted")} />`}

@@ -1,6 +1,7 @@
 // How the page reads messages and their notes.
 
 import { structureOf } from "../../sdk/index.js";
+import { callText } from "../calls/message-text.js";
 
 const converted = new WeakMap();
 
@@ -13,7 +14,12 @@ export function asEntries(unsent, sender) {
   return once(unsent, () => unsent.map((message) => once(message, () => ({ ...message, type: "message", sender }))));
 }
 
-export const textOf = ({ text = "", note }) => note?.text ?? text;
+/** Returns the current text of a message. */
+export function textOf(message) {
+  const text = message.note?.text ?? message.text ?? "";
+  return callText(message, text) ?? text;
+}
+
 export const typeOf = ({ content_type, note }) => note?.content_type ?? content_type;
 /** Whether a message is being streamed, or was interrupted before its end. */
 export const isUnfinished = (message) => (message.note?.edited ? message.note : structureOf(message)).more;

@@ -1,6 +1,7 @@
 // Behavior of the whole page that the first render does not need, and that is therefore not part of the first load.
 import { html, useEffect, useLayoutEffect } from "../ui/view.js";
 import { userGroupsOf } from "../../sdk/state/user-groups.js";
+import { CallLoader } from "../calls/loader.js";
 import { references } from "../channels/references.js";
 import { locale } from "../i18n/translate.js";
 import { day } from "../lib/format.js";
@@ -70,5 +71,6 @@ export function Background(props) {
   useEffect(() => void (online && showWorkspace(props.model)), [props.model, online]);
   const mails = props.model.loaded && props.model.has("email");
   useEffect(() => void (mails && storeLanguage(props.model.session).catch(() => {})), [props.model, mails]); // the next page load retries
-  return html`<${ScheduledOverlay} model=${props.model} onReminded=${props.onReminded} />`;
+  return html`<${ScheduledOverlay} model=${props.model} onReminded=${props.onReminded} />
+    <${CallLoader} model=${props.model} go=${props.go} />`;
 }

@@ -16,6 +16,7 @@ const groups = [
     [t("unread.markAll"), "Shift Esc"],
     [t("shortcuts.searchConversation"), "Ctrl F"],
     [t("shortcuts.date"), "Ctrl G"],
+    [t("shortcuts.call"), "Ctrl Shift H"],
     [t("shortcuts.close"), "Esc"],
   ]],
   [t("shortcuts.selectedMessage"), [

@@ -53,6 +53,8 @@ export class Model extends Observable {
   privacy; // once the code for private conversations is loaded
   /** @type {import("../emoji/custom.js").CustomEmoji | undefined} */
   emoji; // once the page is connected
+  /** @type {import("../../sdk/calls/index.js").JoinedCall | undefined} */
+  call; // the latest that this tab has joined
   /** @type {boolean | undefined} */
   embedded; // see embed/model.js
   restored = false; // another one answers: the model is closed

@@ -4,7 +4,7 @@ import { bytesOf, frameBytes } from "./socket.js";
 const wiredMax = 60; // the server accepts 64 concurrent requests of most types
 const callsMax = 10_000;
 /** Tracks the pending requests other than sends. Each is retried until it gets a response or times out. */
-export class Calls {
+export class Requests {
     write;
     within;
     calls = new Set();

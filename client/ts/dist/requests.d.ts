@@ -5,7 +5,7 @@ type Request = {
     type: string;
 } & Record<string, unknown>;
 /** Tracks the pending requests other than sends. Each is retried until it gets a response or times out. */
-export declare class Calls {
+export declare class Requests {
     private readonly write;
     private readonly within;
     private readonly calls;

@@ -1,0 +1,281 @@
+import { asChatError, ChatError } from "../errors.js";
+import { jitter } from "../retry.js";
+import { inboxWith } from "../state/inbox.js";
+import { Observable } from "../state/observable.js";
+import { CallAudio } from "./audio.js";
+import { Capture, localError, requireSupport } from "./capture.js";
+import { Connection } from "./connection.js";
+import { leaveSeat, pause, sendOffer, takeSeat } from "./signaling.js";
+import { isOver, videoOf } from "./state.js";
+const outageMax = 45_000; // ms without media; the server has freed the seat well before that
+const unreachable = (cause) => localError("media_unreachable", "cannot reach the server's media port over UDP or TCP: check the firewall and calls.advertise", cause);
+/**
+ * Starts a call in a conversation, or joins the one that is in progress. It returns immediately, asks for the microphone, and reports its
+ * progress and any failure through its state. The other participants' audio plays by itself.
+ *
+ * @example
+ * ```ts
+ * const call = joinCall(chat, "tea");
+ * call.subscribe(() => console.log(call.getSnapshot().phase));
+ * hangUpButton.onclick = () => call.leave();
+ * ```
+ */
+export const joinCall = (client, conv, options = {}) => new JoinedCall(client, conv, options);
+/** This device's part in a call. It reconnects after any failure, and leaves when the page or the client is closed. */
+export class JoinedCall {
+    client;
+    conv;
+    #changes = new Observable();
+    #capture = new Capture((source) => this.#sourceLost(source));
+    #devices;
+    #stops = [];
+    #phase = "preparing";
+    #error;
+    #snapshot;
+    #seat;
+    #audio;
+    #connection;
+    #status; // the latest of the current connection
+    #left = Promise.resolve();
+    /** @internal Use {@link joinCall}. */
+    constructor(client, 
+    /** The ID of the conversation. */
+    conv, options) {
+        this.client = client;
+        this.conv = conv;
+        this.#devices = { ...options.devices };
+        const leave = () => void this.leave();
+        globalThis.addEventListener?.("pagehide", leave);
+        this.#stops.push(() => globalThis.removeEventListener?.("pagehide", leave), client.on("state", ({ phase }) => phase === "closed" && leave()));
+        this.#run(options).catch((cause) => this.#end(asChatError(cause, "internal", "the call failed")));
+    }
+    /** Returns the current state. The result is the same object until the call changes. */
+    getSnapshot = () => (this.#snapshot ??= this.#describe());
+    /** Calls `listener` after every change, and returns a function that removes it. */
+    subscribe = (listener) => this.#changes.listen(listener);
+    /** Turns the microphone off or on. Turning it on also retries a microphone that has failed. */
+    setMuted(muted) {
+        this.#capture.muted = muted;
+        this.#sendTracks();
+        const failed = this.#phase !== "preparing" && !this.#capture.tracks.microphone;
+        if (failed && !muted)
+            void this.#open("microphone");
+    }
+    /** Turns the camera on or off. A failure becomes the state's `error`. */
+    async setCamera(on) {
+        return on ? this.#open("camera") : this.#close("camera");
+    }
+    /** Starts or stops sharing a screen, which replaces anybody else's. Browsers allow the start only in the handler of a click. */
+    async setSharing(on) {
+        return on ? this.#open("screen") : this.#close("screen");
+    }
+    /** Switches to another device. An empty ID selects the system's default. */
+    async setDevice(kind, id) {
+        this.#devices[kind] = id;
+        if (kind === "speaker")
+            this.#audio?.setSpeaker(id);
+        else if (kind === "microphone" || this.#capture.tracks.camera)
+            await this.#open(kind);
+    }
+    /** Starts the sound after `audioBlocked`. */
+    resumeAudio() {
+        this.#audio?.resume();
+        this.#changed();
+    }
+    /** Releases the devices at once, and resolves when the server has been told or could not be reached. */
+    leave() {
+        this.#end();
+        return this.#left;
+    }
+    #hasEnded() {
+        return this.#phase === "ended";
+    }
+    async #run({ call, video, takeOver }) {
+        requireSupport();
+        await this.#capture.open("microphone", this.#devices.microphone);
+        if (video)
+            await this.#open("camera");
+        if (this.#hasEnded())
+            return;
+        this.#audio = new CallAudio(this.#devices.speaker ?? "", () => this.#changed());
+        this.#phase = "connecting";
+        this.#changed();
+        this.#seat = await takeSeat(this.client, this.conv, { call, video, take_over: takeOver }, () => !this.#hasEnded());
+        if (this.#hasEnded())
+            return this.#freeSeat();
+        this.#changed();
+        this.#stops.push(inboxWith(this.client, this.conv).subscribe(() => this.#followRow()));
+        this.#followRow();
+        await this.#stayConnected(this.#seat);
+    }
+    /** Makes one offer after another, until the call ends or the server rejects the seat. */
+    async #stayConnected(seat) {
+        let lastMedia = performance.now();
+        for (let failures = 0; !this.#hasEnded();) {
+            const worked = await this.#connectOnce(seat);
+            if (worked)
+                [lastMedia, failures] = [performance.now(), 0];
+            if (performance.now() - lastMedia > outageMax)
+                throw this.#isUnreachable() ? unreachable() : localError("media_lost", "the connection was lost");
+            if (!worked)
+                await pause(jitter(Math.min(failures++, 2)));
+        }
+    }
+    /** Lasts as long as one connection, and returns whether that ever carried media. */
+    async #connectOnce(seat) {
+        const connection = new Connection({ status: (status) => this.#takeStatus(status) });
+        this.#connection = connection;
+        this.#sendTracks();
+        try {
+            const answer = await sendOffer(this.client, this.conv, seat, await connection.offer());
+            await connection.accept(answer);
+            this.#followRow(); // the call may have moved while the answer was on its way
+            await connection.closed;
+            const moved = this.#seat.call.epoch > answer.epoch;
+            if (this.#phase === "connecting" && !moved)
+                this.#error = unreachable();
+        }
+        catch (error) {
+            if (!(error instanceof ChatError && error.retry))
+                throw error;
+        }
+        finally {
+            connection.close();
+        }
+        const worked = this.#phase === "connected";
+        if (worked)
+            this.#phase = "reconnecting";
+        this.#connection = this.#status = undefined;
+        this.#changed();
+        return worked;
+    }
+    #isUnreachable() {
+        return this.#error?.reason === "media_unreachable";
+    }
+    #takeStatus(status) {
+        const before = this.#status;
+        if (JSON.stringify(status) === JSON.stringify(before))
+            return;
+        this.#status = status;
+        this.#phase = "connected";
+        if (this.#isUnreachable())
+            this.#error = undefined;
+        const own = this.#seat.seat;
+        const screenTaken = before?.screen === own && status.screen >= 0 && status.screen !== own;
+        if (screenTaken)
+            this.#close("screen");
+        this.#changed();
+    }
+    #followRow() {
+        const [seat, row] = [this.#seat, inboxWith(this.client, this.conv).row(this.conv)];
+        if (!row || this.#hasEnded())
+            return;
+        if (isOver(seat.call.id, row))
+            return this.#end(new ChatError("not_found", "the call has ended"), true);
+        // A row without this seat may predate the join. If the seat is really lost, the host closes its media and rejects the next offer.
+        const { call } = row;
+        const hasSeat = call?.id === seat.call.id && call.seats.some((one) => one.seat === seat.seat && one.user === this.client.user);
+        if (!hasSeat)
+            return;
+        if (call.epoch > (this.#connection?.epoch ?? Infinity))
+            this.#connection.close();
+        if (call === seat.call)
+            return;
+        seat.call = call;
+        this.#changed();
+    }
+    async #open(source) {
+        if (this.#hasEnded())
+            return;
+        let failure;
+        await this.#capture.open(source, source === "screen" ? undefined : this.#devices[source]).catch((error) => (failure = error));
+        if (this.#hasEnded())
+            return;
+        if (isCanceledPicker(failure))
+            failure = undefined;
+        if (failure || this.#error?.reason?.startsWith(source))
+            this.#error = failure;
+        this.#sendTracks();
+    }
+    #close(source) {
+        this.#capture.close(source);
+        this.#sendTracks();
+    }
+    /** After a headset is unplugged, the call continues with the default microphone. Another camera might show what the user does not expect. */
+    #sourceLost(source) {
+        this.#sendTracks();
+        if (source === "microphone")
+            void this.#open(source);
+    }
+    #sendTracks() {
+        this.#connection?.send(this.#capture.tracks, this.#capture.muted);
+        this.#changed();
+    }
+    /** `over` says that the call has ended for everybody. */
+    #end(error, over = error?.reason === "call_ended") {
+        if (this.#hasEnded())
+            return;
+        const hadSeat = !!this.#seat;
+        // With a blocked port, the server frees the silent seat, and its reason would hide the cause.
+        if (error && this.#isUnreachable())
+            error = this.#error;
+        else if (over && hadSeat)
+            error = undefined;
+        this.#phase = "ended";
+        this.#error = error;
+        for (const stop of this.#stops.splice(0))
+            stop();
+        for (const source of ["microphone", "camera", "screen"])
+            this.#capture.close(source);
+        this.#connection?.close();
+        this.#audio?.close();
+        this.#audio = undefined;
+        if (!over)
+            this.#freeSeat();
+        this.#changed();
+    }
+    #freeSeat() {
+        if (this.#seat)
+            this.#left = leaveSeat(this.client, this.conv, this.#seat).catch(() => { }); // the server also frees a silent seat
+    }
+    #changed() {
+        const others = this.#status?.seats.filter(({ seat }) => seat !== this.#seat?.seat) ?? [];
+        this.#audio?.follow(others.map(({ seat }) => this.#connection.seats[seat].audio), this.#capture.tracks.microphone);
+        this.#snapshot = undefined;
+        this.#changes.changed();
+    }
+    #describe() {
+        const { tracks } = this.#capture;
+        const [seat, status] = [this.#seat, this.#status];
+        const muted = this.#capture.muted || (this.#phase !== "preparing" && !tracks.microphone);
+        const video = seat && status && videoOf(status, seat.seat);
+        const seats = seat && !this.#hasEnded() ? seat.call.seats : [];
+        const participants = seats.map(({ seat: n, user }) => {
+            const self = n === seat.seat;
+            const reported = status?.seats.find((one) => one.seat === n);
+            const received = this.#connection?.seats[n];
+            const speaking = !!this.#audio?.isSpeaking(self ? tracks.microphone : received?.audio);
+            const camera = self ? tracks.camera : video?.cameras.includes(n) ? received?.video : undefined;
+            const silent = self ? muted : !!reported?.muted;
+            return { user, self, connected: !!reported, muted: silent, speaking: speaking && !silent, camera };
+        });
+        const sharer = seats.find((one) => one.seat === status?.screen);
+        const shared = sharer?.seat === seat?.seat ? tracks.screen : video?.screen ? this.#connection?.screen : undefined;
+        return {
+            phase: this.#phase,
+            call: seat?.call,
+            participants,
+            screen: sharer && { user: sharer.user, track: shared },
+            muted,
+            camera: !!tracks.camera,
+            sharing: !!tracks.screen,
+            videoPaused: !!video?.paused,
+            audioBlocked: !!this.#audio?.blocked,
+            error: this.#error,
+        };
+    }
+}
+/** Browsers report a closed screen picker as a denial. Chromium's message distinguishes a denial by the operating system. */
+function isCanceledPicker(error) {
+    return error?.reason === "screen_denied" && !/system/i.test(error.cause.message);
+}

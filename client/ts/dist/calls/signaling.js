@@ -1,0 +1,42 @@
+import { newID } from "../ids.js";
+import { partnerOf } from "../names.js";
+import { pauseAfter } from "../retry.js";
+const responseWithin = 8000; // ms; long enough for the election of a leader, or for a server to take a call over
+const retriesMax = 4;
+const pathOf = (conv, action = "") => `/v1/conversations/${encodeURIComponent(conv)}/call${action}`;
+/** Resolves after `ms`. */
+export const pause = (ms) => new Promise((done) => setTimeout(done, ms));
+/** Sends a command, and repeats it with the same key after temporary errors, for as long as it is `wanted`. */
+async function command(client, path, body, wanted = () => true) {
+    // With keepalive, a request that leaves a call outlives its page.
+    const request = { key: newID(), timeout: responseWithin, keepalive: true };
+    for (let retries = 0;; retries++) {
+        try {
+            return await client.http("POST", path, body, request);
+        }
+        catch (error) {
+            if (!error.retry || retries === retriesMax)
+                throw error;
+            await pause(pauseAfter(error, retries));
+            if (!wanted())
+                throw error;
+        }
+    }
+}
+/** Starts a call or joins the active one. With `call`, it never starts one. */
+export function takeSeat(client, conv, how, wanted) {
+    const to = partnerOf(conv, client.user) || undefined; // creates the direct conversation if nobody has written in it yet
+    return command(client, pathOf(conv), { ...how, to }, wanted);
+}
+/** Frees a seat, unless a later join has taken it. */
+export function leaveSeat(client, conv, { call, seat_id }) {
+    return command(client, pathOf(conv, "/leave"), { call: call.id, seat_id });
+}
+/** Declines a call, which stops ringing on all of the user's devices. It has no effect if the user has already answered on one of them. */
+export function declineCall(client, conv, call) {
+    return command(client, pathOf(conv, "/leave"), { call });
+}
+/** Exchanges an offer for the answer of the call's host. It is not repeated, because every failure leads to a new offer. */
+export function sendOffer(client, conv, { call, seat_id }, sdp) {
+    return client.http("POST", pathOf(conv, "/offer"), { call: call.id, seat_id, sdp }, { key: newID(), timeout: responseWithin });
+}
