@@ -250,7 +250,7 @@ func structureTitle(s *chat.Structure, threadOnly bool) string {
 func (in *reading) revealNote(n *chat.Note) {
 	edit := n.Edit
 	n.Text, n.ContentType, n.Data, n.Preview = "", "", "", nil
-	n.Buttons, n.PollClosed = nil, false
+	n.Buttons, n.PollClosed, n.Call = nil, false, nil
 	i := slices.IndexFunc(in.entries, func(e chat.Entry) bool { return e.Seq == edit && e.Type == chat.Edit && e.Target == n.Seq })
 	if i >= 0 && in.texts[i] != nil {
 		n.Text, n.ContentType = in.texts[i].Text, in.texts[i].ContentType

@@ -26,6 +26,7 @@ func TestForwardCarriesEveryField(t *testing.T) {
 		"Buttons Click Poll PollClosed": "clicks and votes belong to the original; the text has the options",
 		"More":                          "a forward cannot be edited, so it could never be finished",
 		"Webhook":                       "clients would show the webhook as the user who forwarded the message",
+		"Call":                          "only the state machine records a call; the text has the outcome",
 	}, func(e *chat.Entry) any {
 		var a conv.Append
 		from, src := sourceOf(e)
@@ -38,6 +39,7 @@ func TestReportCarriesEveryField(t *testing.T) {
 	for level, newer := range map[fsm.Level]string{fsm.Level4: "Data Preview Mentions Everyone Forward Webhook Buttons", fsm.Level5: "Buttons", fsm.Level8: ""} {
 		copytest.Message(t, copytest.Omitted{
 			"Click Poll PollClosed":         "the text has the label or the options",
+			"Call":                          "the text has the outcome",
 			copytest.Bookkeeping:            "not content",
 			"OriginalTimeMS":                "the read of the source has already put it in TimeMS",
 			"Target Thread ThreadOnly More": "a report shows one message at one time",

@@ -54,14 +54,14 @@ var otherRoutes = map[string]string{
 var commandGuards = map[string]string{
 	"the permission table": `
 		Append, Act, React, Revise, EditLevel4, SetPreview, ReplacePreview, Alter, AlterWithPermissions, SetPicture, Pin, Delete,
-		Invite, EraseAll, EraseBatch, Report, CreateWebhook, RevokeWebhook, PostWebhook, TakeOverWebhook, ClosePoll`,
+		Invite, EraseAll, EraseBatch, Report, CreateWebhook, RevokeWebhook, PostWebhook, TakeOverWebhook, ClosePoll, JoinCall`,
 	"the permission table and the admission function": `ChangeMembers, Key, Restrict, Accept, Join, SyncMembers, Import, Retire`,
 	"the scope of the token":                          `Create, CreatePrivate, CreateWithPermissions`,
 	"the wrapped command":                             `Capitals, WithRights, Attempt, Audit`,
 	"it changes only the caller's own state": `
 		Marks, SetMark, SetNotify, Follow, MarkThread, MarkReactions, MarkSeen, Reject, SetProfile, SetProfileData, SetUserPicture, SetAvailability,
 		SetEmailNotices, SetSetting, SetContact,
-		SetTarget, SaveDraft, SaveScheduled, CancelScheduled`,
+		SetTarget, SaveDraft, SaveScheduled, CancelScheduled, LeaveCall`,
 	"the account service, for a user, an operator or an identity provider": `
 		Register, Vacate, ClaimAdmin, ChangeAccount, OpenSession, RenewSession, EndSession, DeleteUser, EraseAccount, MakeTicket, SetHandle, ClaimHandle,
 		OpenWithFactor, ConfirmSession, ChangeFactors, ReplaceFactors, RecordSignIn,
@@ -77,7 +77,8 @@ var commandGuards = map[string]string{
 		Backfill, PushCursor, ForgetRequests, BeginSlots, AdvanceSlots, ImportRows, ActivateSlots, DropRows, TrimChanges, SaveWebhook, Touch, Due, Pushed,
 		BulkDue, RingDue, EmailDue, Emailed, EmailCursor, QueueEmail, DequeueEmail, SaveEmailUsage, ExpireSignIns,
 		LinksRevoked, HookCursor, EndOrder, EndSync, BeginCheck, EndCheck, IndexSenders, BackfillAuthors, Reclaim,
-		UseListIndex, TrackLists, SettleLists, RestLists, UpdateListIndex, ClaimScheduled, SettleScheduled, LeaveUserGroups`,
+		UseListIndex, TrackLists, SettleLists, RestLists, UpdateListIndex, ClaimScheduled, SettleScheduled, LeaveUserGroups,
+		HostCall, RenewCall, ExpireCall`,
 }
 
 // checkClassified fails unless the classes list each name exactly once, and nothing else.
