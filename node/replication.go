@@ -19,6 +19,7 @@ import (
 	"github.com/chatnode/chatnode/node/jobs"
 	"github.com/chatnode/chatnode/node/membership"
 	"github.com/chatnode/chatnode/node/peer"
+	"github.com/chatnode/chatnode/service/calls"
 	"github.com/chatnode/chatnode/service/fanout"
 	"github.com/chatnode/chatnode/service/listindexer"
 	"github.com/chatnode/chatnode/service/overload"
@@ -119,6 +120,7 @@ func (n *Node) openReplication(listener net.Listener) (_, _ net.Listener, err er
 	n.background("purge", purge.Run)
 	n.background("retention", jobs.Retention{Host: n.leaderJobs(), EraseWithin: n.cfg.Storage.EraseWithin}.Run)
 	n.background("forget requests", jobs.ForgetRequests{Host: n.leaderJobs()}.Run)
+	n.background("expire calls", calls.Expiry{Host: n.leaderJobs()}.Run)
 	n.background("reclaim", jobs.Reclaim{Host: n.leaderJobs(), EraseWithin: n.cfg.Storage.EraseWithin}.Run)
 	n.followSlots("moved slots", n.slotsMoved)
 	n.onStop("leader watch", n.host.Watch(n.leaderChanged))

@@ -10,7 +10,9 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
+	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/fsm/late"
 	"github.com/chatnode/chatnode/internal/network"
 	"github.com/chatnode/chatnode/internal/obs"
 	"github.com/chatnode/chatnode/service/calls/media"
@@ -93,13 +95,17 @@ func (s *Service) Join(ctx context.Context, from *Caller, req Join) (call *chat.
 	if err := s.deps.Sender.CheckCall(ctx, &from.Who, &cmd); err != nil {
 		return nil, 0, err
 	}
-	result, err := propose(ctx, writes.BackendFor(s.deps.Backend, &from.Who), req.Conv, cmd)
+	// With the request's key, a late copy neither takes a seat nor starts another call.
+	backend := writes.BackendFor(writes.WithKey(s.deps.Backend, late.Key{Caller: from.Who.User, ID: req.ID}), &from.Who)
+	if _, err := propose(ctx, backend, req.Conv, cmd); err != nil {
+		return nil, 0, err
+	}
+	row, err := router.Ask(ctx, s.deps.Backend, reads.CallQuery{Conv: req.Conv, User: from.Who.User})
 	if err != nil {
 		return nil, 0, err
 	}
-	row, err := conv.CallOf(result)
-	if err != nil {
-		return nil, 0, err
+	if row.ID == 0 {
+		return nil, 0, errEnded()
 	}
 	if seat = row.SeatWithID(from.Who.User, req.ID); seat < 0 { // a retry of a join whose seat has been freed
 		return nil, 0, errSeatLost()

@@ -213,7 +213,8 @@ export class Reader {
     }
     async note(note, message, withReactions) {
         const { text, edit, edited, preview: _preview, reactions: _reactions, own: _own, own_others: _more, content_type: _type, data_json: _data, ...kept } = note;
-        const rest = { ...kept, mentions: undefined, buttons: undefined, poll_closed: undefined }; // the server must not supply what nobody has signed
+        // The server must not supply what nobody has signed.
+        const rest = { ...kept, mentions: undefined, buttons: undefined, poll_closed: undefined, call: undefined };
         const reactions = withReactions ? await this.reactions.ofNote(note) : {};
         if (!edit || !message || message.unreadable === "invalid")
             return present({ ...rest, ...reactions });
