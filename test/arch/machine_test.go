@@ -25,6 +25,7 @@ var realMachineUsers = map[string]string{
 	"node/credentials/secrets.go": "secret files are configuration",
 	"node/reload":                 "watches the operator's secret and certificate files",
 	"service/backup":              "backups are outside the data directory",
+	"service/calls/sfu":           "runs in the media process, which the simulator does not start",
 	"shard/store/boltlog":         "needs mmap",
 	"shard/store/diskfs.go":       "defines the local disk",
 }

@@ -16,5 +16,6 @@ func Commands(shared *cli.App) []cli.Command {
 		{New: a.frontendCommand, Heading: "Server"},
 		{New: a.configCommand, Heading: "Server"},
 		{New: a.checkCommand, Heading: "Server"},
+		{New: mediaCommand},
 	}
 }

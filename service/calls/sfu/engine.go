@@ -1,0 +1,67 @@
+package sfu
+
+import (
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/pion/interceptor"
+	"github.com/pion/interceptor/pkg/nack"
+	"github.com/pion/webrtc/v4"
+)
+
+const (
+	mimeTypeRED = "audio/red"
+
+	// historyPackets is how many packets of a stream can be retransmitted: more than a second of a screen at its highest rate.
+	historyPackets = 512
+	// nacksPerPacketMax limits how often a sender is asked for the same packet.
+	nacksPerPacketMax = 4
+)
+
+// newConnection returns a connection that retransmits lost video in both directions, and whose outgoing packets pass through link.
+func newConnection(settings webrtc.SettingEngine, link *link) (*webrtc.PeerConnection, error) {
+	engine, chain := &webrtc.MediaEngine{}, &interceptor.Registry{}
+	register := func(kind webrtc.RTPCodecType, payloadType webrtc.PayloadType, codec webrtc.RTPCodecCapability) error {
+		return engine.RegisterCodec(webrtc.RTPCodecParameters{RTPCodecCapability: codec, PayloadType: payloadType}, kind)
+	}
+	const audio, video = webrtc.RTPCodecTypeAudio, webrtc.RTPCodecTypeVideo
+	chain.Add(&sequencer{link: link}) // the first interceptor is closest to the network, so it also sees retransmissions
+	err := errors.Join(
+		register(audio, 63, webrtc.RTPCodecCapability{MimeType: mimeTypeRED, ClockRate: audioClockRate, Channels: 2, SDPFmtpLine: "111/111"}),
+		register(audio, 111, webrtc.RTPCodecCapability{
+			MimeType: webrtc.MimeTypeOpus, ClockRate: audioClockRate, Channels: 2, SDPFmtpLine: "minptime=10;useinbandfec=1",
+		}),
+		register(video, 96, webrtc.RTPCodecCapability{MimeType: webrtc.MimeTypeVP8, ClockRate: videoClockRate}),
+		register(video, 97, webrtc.RTPCodecCapability{MimeType: webrtc.MimeTypeRTX, ClockRate: videoClockRate, SDPFmtpLine: "apt=96"}),
+		webrtc.ConfigureNackWithOptions(engine, chain,
+			[]nack.GeneratorOption{nack.GeneratorMaxNacksPerPacket(nacksPerPacketMax)}, nack.ResponderSize(historyPackets)),
+		webrtc.ConfigureRTCPReports(chain),
+		webrtc.ConfigureSimulcastExtensionHeaders(engine),
+		webrtc.ConfigureTWCCSender(engine, chain), // with this feedback, a browser fits what it sends to its uplink
+	)
+	if err != nil {
+		return nil, err
+	}
+	api := webrtc.NewAPI(webrtc.WithMediaEngine(engine), webrtc.WithInterceptorRegistry(chain), webrtc.WithSettingEngine(settings))
+	return api.NewPeerConnection(webrtc.Configuration{})
+}
+
+// preferRED makes a browser that has RED send it. Browsers offer it after Opus, and send the first codec of the answer.
+func preferRED(microphone *webrtc.RTPTransceiver) error {
+	codecs := microphone.Receiver().GetParameters().Codecs
+	red, ok := findCodec(codecs, mimeTypeRED)
+	opus, hasOpus := findCodec(codecs, webrtc.MimeTypeOpus)
+	if !ok || !hasOpus {
+		return nil
+	}
+	return microphone.SetCodecPreferences([]webrtc.RTPCodecParameters{red, opus})
+}
+
+func findCodec(codecs []webrtc.RTPCodecParameters, mimeType string) (webrtc.RTPCodecParameters, bool) {
+	i := slices.IndexFunc(codecs, func(c webrtc.RTPCodecParameters) bool { return strings.EqualFold(c.MimeType, mimeType) })
+	if i < 0 {
+		return webrtc.RTPCodecParameters{}, false
+	}
+	return codecs[i], true
+}
