@@ -487,6 +487,21 @@ func (s *scene) anyCallCommand(r *rand.Rand) fsm.Command {
 	return join
 }
 
+// FuzzCallOf decodes any bytes as the row of a call. What is accepted must survive the rules and another round of encoding.
+func FuzzCallOf(f *testing.F) {
+	f.Add(rows.Append(nil, &rows.ActiveCall{Conv: "g", ID: 3, Host: hostA, Declined: []chat.UserID{"cy"}, Seats: [chat.CallSeatsMax]rows.Seat{{User: "ann"}}}))
+	f.Fuzz(func(t *testing.T, b []byte) {
+		call, err := conv.CallOf(fsm.Result{Data: b})
+		if err != nil {
+			return
+		}
+		call.Expire(now)
+		if again, err := conv.CallOf(fsm.Result{Data: rows.Append(nil, &call)}); err != nil || fmt.Sprint(again) != fmt.Sprint(call) {
+			t.Errorf("%+v is read back as %+v, %v", call, again, err)
+		}
+	})
+}
+
 func allRowsOf(t *testing.T, r fsm.Reader) (all []string) {
 	err := r.Scan(nil, []byte{0xff}, false, func(key, val []byte) (bool, error) {
 		all = append(all, fmt.Sprintf("%x=%x", key, val))

@@ -18,11 +18,12 @@ func TestNoticeCarriesEveryField(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newTestCluster(t)
 		copytest.Message(t, copytest.Omitted{
-			"Buttons Click Poll PollClosed":                 "they are used in the conversation; the text has the label or the options",
-			copytest.Bookkeeping:                            "not content",
-			"OriginalTimeMS":                                "an imported message notifies nobody",
-			"Target Thread ThreadOnly":                      "only together do they select the thread to open",
-			"Mentions Everyone":                             "they select the recipients",
+			"Buttons Click Poll PollClosed": "they are used in the conversation; the text has the label or the options",
+			copytest.Bookkeeping:            "not content",
+			"OriginalTimeMS":                "an imported message notifies nobody",
+			"Target Thread ThreadOnly":      "only together do they select the thread to open",
+			"Mentions Everyone":             "they select the recipients",
+			"Call":                          "the text says that it is a call",
 			"ContentType Data Preview Forward Webhook More": "a notification is one line of plain text, in a payload of at most 4 KB",
 		}, func(e *chat.Entry) any {
 			m := w.service.worker.newMessage(t.Context(), "bob", &reads.FeedRow{Conv: e.Conv}, &present{Entry: *e})
