@@ -10,7 +10,7 @@ import (
 	"github.com/chatnode/chatnode/service/calls"
 )
 
-// These tests cover who gets past the routes of calls. No offer reaches the media process; test/e2e/calls has those that do.
+// These tests cover who gets past the routes of calls. No offer reaches the media process; test/e2e/callhost has those that do.
 
 const offerBody = `{"call":%d,"seat_id":%q,"sdp":"v=0"}`
 

@@ -61,6 +61,8 @@ var otherFields = map[string]string{
 		PATCH conversations/{conv}/messages/{seq}: buttons.style buttons.value
 		frame send: buttons.style buttons.value
 		frame edit: buttons.style buttons.value`,
+	"only the media process reads it": `
+		POST conversations/{conv}/call/offer: sdp`,
 	"it has no effect unless the checked text contains it": `
 		POST conversations/{conv}/messages: preview
 		PATCH conversations/{conv}/messages/{seq}: preview
@@ -144,7 +146,7 @@ var otherFields = map[string]string{
 }
 
 // idFields are the names of the fields that refer to something by its ID, in any request.
-var idFields = []string{"conv", "id", "after", "user", "to", "mentions", "device"}
+var idFields = []string{"conv", "id", "after", "user", "to", "mentions", "device", "seat_id"}
 
 // schema is the part of a JSON Schema that tells where a value can hold text.
 type schema struct {

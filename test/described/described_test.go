@@ -102,6 +102,7 @@ func (w *world) seed(provider *ssotest.Provider) {
 	}
 	w.run(messages)
 	w.files()
+	w.calls()
 	w.run(integrations)
 	w.encrypted()
 	w.run(moderation)

@@ -58,7 +58,7 @@ func (w *world) config(id string) node.Config {
 	cfg.Auth.Secret, cfg.Auth.Findable, cfg.Private.Allow, cfg.Zone = secret, "everyone", "yes", "a"
 	cfg.Storage.ReserveBytes, cfg.Cluster.Groups, cfg.Cluster.Replicas = 1<<20, 2, 1
 	cfg.Push.Allow, cfg.Previews.Allow = []string{"127.0.0.1/32"}, []string{"127.0.0.1/32"}
-	cfg.Previews.Enabled = w.previews
+	cfg.Previews.Enabled, cfg.Calls.Listen = w.previews, "127.0.0.1:0"
 	if w.smtp == nil {
 		w.smtp = emailtest.Start(w, emailtest.Options{})
 	}
