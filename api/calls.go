@@ -81,7 +81,8 @@ func (s *Server) offerCall(c *call, body offerBody) error {
 	if err := cmp.Or(require(body.Call != 0, callIDRule), err, require(body.SDP != "", "the sdp field must be a WebRTC offer")); err != nil {
 		return err
 	}
-	return c.ok(s.deps.Calls.Offer(c.ctx(), c.caller(), bearer(c), calls.Offer{Conv: c.conv, Call: body.Call, SeatID: seatID, SDP: body.SDP}))
+	offer := calls.Offer{Conv: c.conv, Call: body.Call, SeatID: seatID, SDP: []byte(body.SDP)}
+	return c.ok(s.deps.Calls.Offer(c.ctx(), c.caller(), bearer(c), offer))
 }
 
 func parseSeatID(text string) (chat.ClientID, error) {

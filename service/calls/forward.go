@@ -15,6 +15,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/internal/network"
+	"github.com/chatnode/chatnode/service/calls/media"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -26,9 +27,9 @@ import (
 const ForwardPath = "/v1/calls/forwarded"
 
 const (
-	forwardWait     = 2 * time.Second  // a host that takes longer loses the call
-	forwardLife     = 10 * time.Second // limits the replay of a recorded request
-	forwardBytesMax = 1 << 20
+	forwardWait     = 2 * time.Second         // a host that takes longer loses the call
+	forwardLife     = 10 * time.Second        // limits the replay of a recorded request
+	forwardBytesMax = 2 * media.OfferBytesMax // an offer in base64, and a token
 )
 
 // errNoHost means that the server in a call's row does not forward its media, so another server should take the call over.
@@ -114,6 +115,8 @@ func (s *Service) post(ctx context.Context, url string, offer *forwardedOffer) (
 
 // ServeForwarded handles [ForwardPath]. Calls must be enabled. It never forwards an offer again, and never takes a call over (C4).
 func (s *Service) ServeForwarded(w http.ResponseWriter, r *http.Request) {
+	// Anyone can send a body, so a slow one must not hold its memory. Only the writers of tests have no deadlines.
+	_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(forwardLife))
 	var offer forwardedOffer
 	err := s.decrypt(s.offerPurpose(), r.Body, &offer)
 	if err != nil || s.deps.Backend.Clock().Since(time.UnixMilli(offer.SentMS)).Abs() > forwardLife {

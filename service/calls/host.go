@@ -95,7 +95,7 @@ func (h *host) readyProcess() (*media.Process, error) {
 }
 
 // connect answers the offer of a seat's holder. The new connection replaces the seat's earlier one.
-func (h *host) connect(ctx context.Context, who *auth.Principal, call *rows.ActiveCall, seat int, sdp string) (Answer, error) {
+func (h *host) connect(ctx context.Context, who *auth.Principal, call *rows.ActiveCall, seat int, sdp []byte) (Answer, error) {
 	process, err := h.readyProcess()
 	if err != nil {
 		return Answer{}, err
@@ -105,7 +105,7 @@ func (h *host) connect(ctx context.Context, who *auth.Principal, call *rows.Acti
 		return Answer{}, err
 	}
 	key := hosting{call.Conv, call.ID, call.Epoch}
-	if c.peer, err = process.Connect(ctx, key.name(), seat, sdp); err != nil {
+	if c.peer, err = process.Connect(ctx, key.name(), seat, string(sdp)); err != nil {
 		c.access.session.Close()
 		return Answer{}, errMedia(err)
 	}

@@ -3,6 +3,7 @@ package calls
 import (
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
@@ -10,6 +11,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/internal/retryafter"
+	"github.com/chatnode/chatnode/service/calls/media"
 	"github.com/chatnode/chatnode/shard/router"
 )
 
@@ -21,7 +23,7 @@ type Offer struct {
 	Conv   chat.ConvID   `json:"conv"`
 	Call   chat.Seq      `json:"call"`
 	SeatID chat.ClientID `json:"seat_id"`
-	SDP    string        `json:"sdp"`
+	SDP    []byte        `json:"sdp"` // as a string, JSON could make it six times as long
 }
 
 // Answer is the host's response to an [Offer].
@@ -34,6 +36,9 @@ type Answer struct {
 func (s *Service) Offer(ctx context.Context, from *Caller, token string, offer Offer) (Answer, error) {
 	if err := s.checkLevel(); err != nil {
 		return Answer{}, err
+	}
+	if len(offer.SDP) > media.OfferBytesMax { // checked here too, because a host that cannot read a forwarded offer would lose the call
+		return Answer{}, chat.E("call", chat.TooLarge, fmt.Sprintf("the offer exceeds the limit of %d bytes", media.OfferBytesMax), nil)
 	}
 	ctx, cancel := context.WithTimeout(ctx, requestWait)
 	defer cancel()
