@@ -81,6 +81,9 @@ var schemaOptions = []openapi3.SchemaValidationOption{
 // The schemas of the frames are in the dialect that AsyncAPI shares with OpenAPI. They are loaded at startup, so that loading
 // does not delay a reader whose timing is under test.
 var frameSchemas = func() openapi3.Schemas {
+	if must(os.Getwd()) == "/" { // the test binary runs as the media process of a node, and validates nothing
+		return nil
+	}
 	type object = map[string]any
 	schemas := Document("ws/asyncapi.json")["components"].(object)["schemas"]
 	return load(object{
