@@ -223,7 +223,7 @@ func takeSeat(t *testing.T, c *clustertest.Cluster, user string) {
 		t.Fatal(err)
 	}
 	r.Header.Set("Authorization", "Bearer "+c.Token(t, user))
-	r.Header.Set("Idempotency-Key", chat.NewClientID().String())
+	r.Header.Set("Idempotency-Key", client.NewID().String())
 	r.Close = true
 	response, err := http.DefaultClient.Do(r)
 	if err != nil {

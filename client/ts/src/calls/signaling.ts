@@ -14,6 +14,9 @@ export interface Seat {
   seat_id: string;
 }
 
+/** A client, or the session of the console's test call. */
+type Caller = Pick<Client, "http" | "user">;
+
 const responseWithin = 8000; // ms; long enough for the election of a leader, or for a server to take a call over
 const retriesMax = 4;
 
@@ -23,7 +26,7 @@ const pathOf = (conv: string, action = "") => `/v1/conversations/${encodeURIComp
 export const pause = (ms: number): Promise<void> => new Promise((done) => setTimeout(done, ms));
 
 /** Sends a command, and repeats it with the same key after temporary errors, for as long as it is `wanted`. */
-async function command<T>(client: Client, path: string, body: object, wanted = () => true): Promise<T> {
+async function command<T>(client: Caller, path: string, body: object, wanted = () => true): Promise<T> {
   // With keepalive, a request that leaves a call outlives its page.
   const request = { key: newID(), timeout: responseWithin, keepalive: true };
   for (let retries = 0; ; retries++) {
@@ -38,13 +41,13 @@ async function command<T>(client: Client, path: string, body: object, wanted = (
 }
 
 /** Starts a call or joins the active one. With `call`, it never starts one. */
-export function takeSeat(client: Client, conv: string, how: { call?: number; video?: boolean; take_over?: boolean }, wanted: () => boolean): Promise<Seat> {
+export function takeSeat(client: Caller, conv: string, how: { call?: number; video?: boolean; take_over?: boolean }, wanted: () => boolean): Promise<Seat> {
   const to = partnerOf(conv, client.user) || undefined; // creates the direct conversation if nobody has written in it yet
   return command(client, pathOf(conv), { ...how, to }, wanted);
 }
 
 /** Frees a seat, unless a later join has taken it. */
-export function leaveSeat(client: Client, conv: string, { call, seat_id }: Seat): Promise<void> {
+export function leaveSeat(client: Caller, conv: string, { call, seat_id }: Seat): Promise<void> {
   return command(client, pathOf(conv, "/leave"), { call: call.id, seat_id });
 }
 
@@ -54,6 +57,6 @@ export function declineCall(client: Client, conv: string, call: number): Promise
 }
 
 /** Exchanges an offer for the answer of the call's host. It is not repeated, because every failure leads to a new offer. */
-export function sendOffer(client: Client, conv: string, { call, seat_id }: Seat, sdp: string): Promise<{ sdp: string; epoch: number }> {
+export function sendOffer(client: Caller, conv: string, { call, seat_id }: Seat, sdp: string): Promise<{ sdp: string; epoch: number }> {
   return client.http("POST", pathOf(conv, "/offer"), { call: call.id, seat_id, sdp }, { key: newID(), timeout: responseWithin });
 }

@@ -3,6 +3,7 @@ import { html, useState } from "../ui/view.js";
 import { t } from "../i18n/translate.js";
 import { count } from "../lib/format.js";
 import { Icon } from "../ui/icons.js";
+import { Calls } from "./calls.js";
 import { Channels } from "./channels.js";
 import { Conversations } from "./conversations.js";
 import { Email } from "./email.js";
@@ -38,6 +39,7 @@ const sections = [
     security: ["lock", t("consoleSecurity.title"), Security],
     emoji: ["smile", t("consoleEmoji.title"), Emoji],
     email: ["at", t("consoleEmail.title"), Email],
+    calls: ["call", t("consoleCalls.title"), Calls],
   }],
   [t("console.cluster"), {
     overview: ["grid", t("console.overview"), Overview],
