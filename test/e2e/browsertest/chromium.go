@@ -49,12 +49,13 @@ func (b *sharedBrowser) start(path string) {
 	options := []chromedp.ExecAllocatorOption{
 		chromedp.ExecPath(path), chromedp.WSURLReadTimeout(clustertest.Patience),
 		chromedp.Flag("host-resolver-rules", "MAP * ~NOTFOUND, EXCLUDE 127.*, EXCLUDE localhost, EXCLUDE *.localhost"),
+		chromedp.Flag("use-fake-device-for-media-stream", "fps=4"), // video is expensive without a GPU
 		// Each of these starts another process for every window.
 		chromedp.Flag("disable-features", "SpareRendererForSitePerProcess,PreloadTopChromeWebUI,InitialWebUI,WebUIOmniboxPopup,WebUIOmniboxAimPopup,"+
 			"WebRtcHideLocalIpsWithMdns"), // and this one sends multicast during calls
 	}
 	for flag := range strings.FieldsSeq(`headless no-sandbox disable-gpu no-first-run disable-dev-shm-usage disable-extensions
-		disable-background-networking disable-component-update disable-sync no-proxy-server use-fake-device-for-media-stream allow-loopback-in-peer-connection
+		disable-background-networking disable-component-update disable-sync no-proxy-server allow-loopback-in-peer-connection
 		disable-background-timer-throttling disable-backgrounding-occluded-windows disable-renderer-backgrounding`) {
 		options = append(options, chromedp.Flag(flag, true))
 	}

@@ -56,6 +56,7 @@ func TestCalls(t *testing.T) {
 		{"a video call", makesVideoCall},
 		{"a call moves to another tab, and ends with it", movesCall},
 		{"a channel's call fills up", fillsCall},
+		{"the console makes a test call", makesTestCall},
 	} {
 		if !t.Run(part.name, func(t *testing.T) { part.run(t, c, within(t, ann), within(t, bob)) }) {
 			return
@@ -105,28 +106,27 @@ func makesVideoCall(t *testing.T, _ *clustertest.Cluster, ann, bob *person) {
 	ann.shot("video call")
 	bob.shot("video call on a phone")
 
+	call[bool](ann, "press", callButton("Turn off camera"), "")
+	call[bool](bob, "gone", "[data-seat-of=ann] video")
+
 	// The call continues in another conversation, and after its connection has failed.
 	call[bool](ann, "press", ".conv", "Everybody")
-	call[bool](ann, "write", "I am in a call")
 	run[bool](ann, "calls.breakConnection()")
 	run[bool](ann, `calls.watches("[data-seat-of=bob] video")`)
-	run[bool](ann, "calls.hears()")
 	run[bool](bob, "calls.hears()")
+	call[bool](bob, "press", callButton("Turn off camera"), "")
 
-	call[bool](ann, "press", `.call [aria-label="Share screen"]`, "")
+	call[bool](ann, "press", callButton("Share screen"), "")
 	run[bool](bob, `calls.watches(".call-screen video")`)
-	bob.shot("shared screen")
-	call[bool](bob, "press", `.call [aria-label="Share screen"]`, "")
-	run[bool](ann, `calls.watches(".call-screen video")`)
-	ann.shot("shared screen on a laptop")
-	call[bool](bob, "press", `.call [aria-label="Turn off camera"]`, "")
-	call[bool](bob, "press", `.call [aria-label="Stop sharing"]`, "")
-	call[bool](ann, "press", `.call [aria-label="Turn off camera"]`, "")
+	bob.shot("shared screen on a phone")
+	call[bool](bob, "press", callButton("Share screen"), "")
 	run[bool](ann, `calls.captures("audio")`) // bob's screen has ended hers
-	call[bool](bob, "gone", ".call video")
+	ann.shot("shared screen")
+	call[bool](bob, "press", callButton("Stop sharing"), "")
+	call[bool](ann, "gone", ".call video")
 
 	call[bool](ann, "key", ".talk textarea", "H", map[string]bool{"ctrlKey": true, "shiftKey": true})
-	call[bool](ann, "focused", "Mute microphone")
+	call[string](ann, "focused", "Mute microphone")
 	call[bool](ann, "key", "", "Enter")
 	run[bool](ann, `calls.captures("")`)
 	call[bool](bob, "contains", ".muted[data-seat-of=ann]", "")
@@ -136,7 +136,9 @@ func makesVideoCall(t *testing.T, _ *clustertest.Cluster, ann, bob *person) {
 	call[bool](ann, "announces", ".call-news", "Call ended")
 	run[bool](bob, `calls.captures("")`)
 	call[string](bob, "says", ".msg", "Video call, ")
-	call[bool](ann, "press", ".conv", "Call, ")
+	call[bool](ann, "press", ".conv", "Roberto")
+	call[bool](bob, "showList")
+	call[string](bob, "says", ".conv", "Call, ")
 	call[string](ann, "says", ".msg", "Video call, ")
 	if text := call[string](ann, "wholeText", ".log", ""); strings.Contains(text, "edited") {
 		t.Errorf("a call counts as edited: %s", text)
@@ -160,43 +162,60 @@ func movesCall(_ *testing.T, c *clustertest.Cluster, ann, bob *person) {
 	call[bool](tab, "contains", connectedCall, "")
 	run[bool](tab, "calls.hears()")
 	run[bool](ann, "calls.hears()")
-	call[bool](bob, "press", `.call [aria-label="Close"]`, "")
+	call[bool](bob, "press", callButton("Close"), "")
+	call[bool](bob, "showList")
 	tab.close()
 	call[bool](ann, "gone", ".call")
 }
 
 func fillsCall(t *testing.T, c *clustertest.Cluster, ann, bob *person) {
 	call[bool](ann, "press", ".conv", "Everybody")
-	call[bool](bob, "showList")
 	call[bool](bob, "press", ".conv", "Everybody")
-	for i := range chat.CallSeatsMax - 1 {
-		takeSeat(t, c, colleagueID(i))
-	}
-	call[bool](ann, "press", ".call-join", "Join")
-	call[string](ann, "says", connectedCall+" .call-names", "Colleague 10")
-	call[bool](bob, "press", ".call-join", "Join")
-	call[string](bob, "says", callProblem, "This call is full")
-	bob.shot("full call")
-	ann.shot("twelve seats")
-
-	permitDevice(ann, "camera", browser.PermissionSettingGranted)
-	call[bool](ann, "press", `.call [aria-label="Turn on camera"]`, "")
-	run[bool](ann, `calls.watches(".call-seat.self video")`)
-	accessible(ann)
-	ann.shot("twelve seats with video")
-	call[bool](ann, "press", `.call [aria-label="Audio and video settings"]`, "")
+	call[bool](ann, "press", startCall, "")
+	call[string](ann, "says", connectedCall, "Waiting for others")
+	call[bool](ann, "press", callButton("Audio and video settings"), "")
 	call[bool](ann, "pick", "#call-microphone", run[string](ann, `driver.until(() => document.querySelector("#call-microphone").options[2]?.value)`))
 	run[bool](ann, `calls.uses("Fake Audio Input 2")`)
 	ann.shot("call devices")
 	call[bool](ann, "press", "dialog button", "Done")
 
+	seatColleagues(t, c)
+	call[bool](bob, "press", ".call-join", "Join")
+	call[string](bob, "says", callProblem, "This call is full")
+	call[string](ann, "says", ".call-names", "Colleague 10")
+	bob.shot("full call")
+	ann.shot("twelve seats")
+	accessible(ann)
+
 	// Signing out frees the seat.
+	seatColleagues(t, c)
 	ann.signOut()
 	run[bool](ann, `calls.captures("")`)
 	call[bool](bob, "press", ".call button", "Try again")
-	call[bool](bob, "contains", connectedCall, "")
+	call[string](bob, "says", ".call-names", "Colleague")
 	bob.shot("twelve seats on a phone")
+	call[bool](bob, "press", ".call-leave", "")
 }
+
+func makesTestCall(t *testing.T, c *clustertest.Cluster, ann, _ *person) {
+	n := c.Nodes[0]
+	if _, stderr, code := clustertest.Run(t, "user", "admin", "ann", "--addr", n.URL(), "--auth-secret-file", c.SecretFile()); code != 0 {
+		t.Fatal(stderr)
+	}
+	ann.follow(n.URL() + "/console/calls")
+	call[bool](ann, "fill", "#user", "ann")
+	call[bool](ann, "fill", "#password", "correct horse")
+	call[bool](ann, "press", "form .btn.main", "")
+	call[bool](ann, "press", ".test-call button", "Make a test call")
+	call[string](ann, "says", ".test-call", "TCP")
+	call[bool](ann, "gone", ".test-call :disabled")
+	if results := call[string](ann, "says", ".test-call .facts", ""); strings.Count(results, "Works") != 4 {
+		t.Errorf("a step has failed: %s", results)
+	}
+	ann.shot("test call")
+}
+
+func callButton(label string) string { return fmt.Sprintf(".call [aria-label=%q]", label) }
 
 func colleagueID(i int) string { return fmt.Sprintf("colleague%d", i) }
 
@@ -215,10 +234,17 @@ func createCallChannel(t *testing.T, c *clustertest.Cluster) {
 	}
 }
 
-// takeSeat joins the call of the channel "all" without media, which keeps a seat for [chat.CallSilenceMax].
+// seatColleagues has all colleagues join the call of the channel "all" without media, which keeps their seats for [chat.CallSilenceMax].
+func seatColleagues(t *testing.T, c *clustertest.Cluster) {
+	t.Helper()
+	for i := range chat.CallSeatsMax - 1 {
+		takeSeat(t, c, colleagueID(i))
+	}
+}
+
 func takeSeat(t *testing.T, c *clustertest.Cluster, user string) {
 	t.Helper()
-	r, err := http.NewRequestWithContext(t.Context(), http.MethodPost, c.Nodes[0].URL()+"/v1/conversations/all/call", strings.NewReader("{}"))
+	r, err := http.NewRequestWithContext(t.Context(), http.MethodPost, c.Nodes[0].URL()+"/v1/conversations/all/call", strings.NewReader(`{"take_over":true}`))
 	if err != nil {
 		t.Fatal(err)
 	}

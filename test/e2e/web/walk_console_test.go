@@ -22,6 +22,7 @@ func tourConsole(s screen) {
 		{"files", "consoleFiles.stored"},
 		{"emoji", "consoleEmoji.empty"},
 		{"email", "consoleEmail.off"},
+		{"calls", "consoleCalls.needsAccount"},
 		{"workspace", "consoleWorkspace.uploadLogo"},
 		{"security", "consoleSecurity.effect"},
 		{"events", ".log td"},

@@ -7,20 +7,23 @@ export interface Seat {
     /** Distinguishes this use of the seat from earlier and later ones. */
     seat_id: string;
 }
+/** A client, or the session of the console's test call. */
+type Caller = Pick<Client, "http" | "user">;
 /** Resolves after `ms`. */
 export declare const pause: (ms: number) => Promise<void>;
 /** Starts a call or joins the active one. With `call`, it never starts one. */
-export declare function takeSeat(client: Client, conv: string, how: {
+export declare function takeSeat(client: Caller, conv: string, how: {
     call?: number;
     video?: boolean;
     take_over?: boolean;
 }, wanted: () => boolean): Promise<Seat>;
 /** Frees a seat, unless a later join has taken it. */
-export declare function leaveSeat(client: Client, conv: string, { call, seat_id }: Seat): Promise<void>;
+export declare function leaveSeat(client: Caller, conv: string, { call, seat_id }: Seat): Promise<void>;
 /** Declines a call, which stops ringing on all of the user's devices. It has no effect if the user has already answered on one of them. */
 export declare function declineCall(client: Client, conv: string, call: number): Promise<void>;
 /** Exchanges an offer for the answer of the call's host. It is not repeated, because every failure leads to a new offer. */
-export declare function sendOffer(client: Client, conv: string, { call, seat_id }: Seat, sdp: string): Promise<{
+export declare function sendOffer(client: Caller, conv: string, { call, seat_id }: Seat, sdp: string): Promise<{
     sdp: string;
     epoch: number;
 }>;
+export {};

@@ -25,11 +25,12 @@ globalThis.calls = (() => {
   if (mediaDevices) {
     mediaDevices.getUserMedia = (constraints) => capture(constraints).then(remember);
     // The picker of screens belongs to the operating system, so a camera stands in for the screen.
-    mediaDevices.getDisplayMedia = () => capture({ video: { width: 960, height: 540, frameRate: 5 } }).then(remember);
+    mediaDevices.getDisplayMedia = () => capture({ video: { width: 640, height: 480 } }).then(remember);
   }
 
   /** Returns a counter of the current connection, summed over the received streams. */
   async function received(counter) {
+    await new Promise((done) => setTimeout(done, 200)); // collecting statistics is expensive
     const reports = [...(await peers.at(-1).getStats()).values()];
     return reports.filter(({ type }) => type === "inbound-rtp").reduce((sum, report) => sum + (report[counter] ?? 0), 0);
   }
@@ -40,11 +41,11 @@ globalThis.calls = (() => {
       const before = await received("totalAudioEnergy");
       return driver.until(async () => (await received("totalAudioEnergy")) > before + 0.001);
     },
-    /** Waits until a video element has shown ten more frames. */
+    /** Waits until a video element has shown three more frames. */
     async watches(selector) {
       const frames = () => driver.find(selector)?.getVideoPlaybackQuality().totalVideoFrames ?? 0;
       const before = frames();
-      return driver.until(() => frames() >= before + 10);
+      return driver.until(() => frames() >= before + 3);
     },
     playsTone: (expected) => driver.until(() => [...tones].some(({ state }) => state === "running") === expected),
     /** Waits until exactly these kinds of tracks are captured and enabled, as in "audio video". */

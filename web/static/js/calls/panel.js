@@ -34,22 +34,22 @@ export function CallPanel(props) {
   const staged = hasVideo && !collapsed;
   useEffect(() => void (!staged && document.fullscreenElement === panel.current && document.exitFullscreen()), [staged]);
   const toggleFullScreen = () => (document.fullscreenElement ? document.exitFullscreen() : panel.current.requestFullscreen()).catch(() => {});
+  const videoToggle = html`<${IconButton} icon=${collapsed ? icons.expand : icons.collapse} label=${collapsed ? t("calls.showVideo") : t("calls.hideVideo")}
+    onClick=${() => setCollapsed(!collapsed)} />`;
   return html`<section class="call" ref=${panel} data-phase=${state.phase} aria-label=${t("calls.voice")}>
     <div class="call-bar">
       <div class="call-title"><a class="cut" dir="auto" translate="no" href=${addressOf(room.id)} onClick=${openHere}>${model.title(room)}</a>
         ${!ended && html`<${Progress} model=${model} state=${state} />`}</div>
       ${!staged && state.participants.length > 0 && html`<${Names} model=${model} state=${state} />`}
-      <div class="call-view">
-        ${staged && document.fullscreenEnabled && html`<${IconButton} icon=${icons.fullScreen} label=${t("calls.fullScreen")} onClick=${toggleFullScreen} />`}
-        ${hasVideo && html`<${IconButton} icon=${collapsed ? icons.expand : icons.collapse} label=${collapsed ? t("calls.showVideo") : t("calls.hideVideo")}
-          onClick=${() => setCollapsed(!collapsed)} />`}</div>
-      <div class="call-controls">${ended
-        ? html`<${IconButton} icon="close" label=${t("common.close")} onClick=${() => requests.close()} />`
-        : html`<${Controls} call=${call} state=${state} />`}</div></div>
+      <div class="call-controls">
+        ${!ended && html`<${Controls} call=${call} state=${state}>${hasVideo && videoToggle}<//>`}
+        ${ended && html`<${IconButton} icon="close" label=${t("common.close")} onClick=${() => requests.close()} />`}</div></div>
     ${ended
       ? state.error && html`<${Failure} ...${props} joined=${state.call?.id} error=${state.error} />`
       : html`<${Notices} call=${call} state=${state} />`}
-    ${staged && html`<${Stage} model=${model} state=${state} />`}</section>`;
+    ${staged && html`<${Stage} model=${model} state=${state}>
+      ${document.fullscreenEnabled && html`<${IconButton} icon=${icons.fullScreen} label=${t("calls.fullScreen")} onClick=${toggleFullScreen} />`}<//>`}
+  </section>`;
 }
 
 /** What the call is waiting for, or else its duration. @param {{model: Props["model"], state: CallState}} props */
@@ -70,12 +70,12 @@ function Progress({ model, state: { phase, call, participants } }) {
   else if (phase === "connecting") waiting = t("calls.connecting");
   else if (participants.length === 1) waiting = t("calls.alone");
   // The duration is outside the live region, or screen readers would read out every second.
-  return html`<small class="soft cut"><span role="status">${waiting}</span>
+  return html`<small class="soft"><span role="status">${waiting}</span>
     ${!waiting && call && html`<span class="num" role="timer" dir="ltr">${elapsedText(now - (call.answered ?? call.started), locale)}</span>`}</small>`;
 }
 
-/** @param {{call: JoinedCall, state: CallState}} props */
-function Controls({ call, state: { phase, muted, camera, sharing } }) {
+/** @param {{call: JoinedCall, state: CallState, children?: unknown}} props the children are further buttons */
+function Controls({ call, state: { phase, muted, camera, sharing }, children }) {
   const [choosing, setChoosing] = useState(false);
   const disabled = phase === "preparing";
   return html`<${IconButton} class=${muted ? "tool off" : "tool"} icon=${muted ? icons.microphoneOff : icons.microphone}
@@ -85,6 +85,7 @@ function Controls({ call, state: { phase, muted, camera, sharing } }) {
     ${!!navigator.mediaDevices?.getDisplayMedia && html`<${IconButton} class=${sharing ? "tool on" : "tool"} icon=${icons.screen} disabled=${disabled}
       label=${sharing ? t("calls.stopSharing") : t("calls.shareScreen")} onClick=${() => call.setSharing(!sharing)} />`}
     <${IconButton} icon=${icons.devices} label=${t("calls.devices")} disabled=${disabled} onClick=${() => setChoosing(true)} />
+    ${children}
     <button class="btn stop call-leave" onClick=${() => call.leave()}><${Icon} name=${icons.hangUp} /><span>${t("calls.leave")}</span></button>
     ${choosing && html`<${DevicesDialog} call=${call} onClose=${() => setChoosing(false)} />`}`;
 }

@@ -41,8 +41,8 @@ const seatsOf = (model, participants, pictured) =>
 export const Names = ({ model, state }) =>
   html`<ul class="call-names" tabindex="0" aria-label=${t("calls.participants")}>${seatsOf(model, state.participants, false)}</ul>`;
 
-/** @param {{model: Model, state: CallState}} props */
-export function Stage({ model, state: { participants, screen, sharing } }) {
+/** @param {{model: Model, state: CallState, children?: unknown}} props the child is a button for its corner */
+export function Stage({ model, state: { participants, screen, sharing }, children }) {
   const grid = useRef();
   const [[width, height], setSize] = useState([1, 1]);
   useLayoutEffect(() => {
@@ -51,11 +51,12 @@ export function Stage({ model, state: { participants, screen, sharing } }) {
     return () => observer.disconnect();
   }, []);
   const columns = columnsFor(participants.length, width, height);
+  const rows = Math.ceil(participants.length / columns);
   // The user's own screen would show itself endlessly.
   const watched = !sharing && screen;
   return html`<div class=${watched ? "call-stage with-screen" : "call-stage"}>
     ${watched && html`<figure class="call-screen">${watched.track && html`<${Video} track=${watched.track} />`}
       <figcaption class="call-name"><span class="cut">${t("calls.screenOf", { name: model.people.name(watched.user) })}</span></figcaption></figure>`}
-    <ul class="call-grid" ref=${grid} aria-label=${t("calls.participants")} style=${{ "--columns": columns, "--rows": Math.ceil(participants.length / columns) }}>
-      ${seatsOf(model, participants, true)}</ul></div>`;
+    <ul class="call-grid" ref=${grid} aria-label=${t("calls.participants")} style=${{ "--columns": columns, "--rows": rows }}>
+      ${seatsOf(model, participants, true)}</ul>${children}</div>`;
 }
