@@ -36,7 +36,7 @@ var modelNames = map[string]string{
 	"LiveReceipt": "Receipt", "LiveTyping": "Typing", "LiveMessage.webhook": "WebhookSender",
 	"Message": "NewMessage", "Message.forward": "MessageRef", "Edit": "MessageEdit", "Create": "NewConversation", "Change": "MemberChange",
 	"FeedRow": "ConversationRow", "FeedRow.last": "LastMessage", "Presence": "PresenceList", "Presence.users": "Presence",
-	"Call.seats": "CallSeat",
+	"Call.seats":    "CallSeat",
 	"SetPushTarget": "PushSubscription", "SetPushTarget.keys": "WebPushKeys", "Problem.args": "ProblemArgs", "ChangePage.changes": "ConversationChanges",
 }
 

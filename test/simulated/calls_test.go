@@ -94,7 +94,8 @@ func (c *cluster) listedCalls(from *sim.Machine) (seats map[string]int, last map
 	}).Rows
 	seats, last = map[string]int{}, map[string]string{}
 	for _, row := range rows {
-		if last[row.Conv] = row.Last.Text; row.Call != nil {
+		last[row.Conv] = row.Last.Text
+		if row.Call != nil {
 			seats[row.Conv] = len(row.Call.Seats)
 		}
 	}

@@ -53,7 +53,8 @@ func (c *Listed) addCall(r fsm.Reader, p *rows.Prefix) error {
 // walkListedCall encodes or decodes [FeedRow.Call].
 func walkListedCall(c *flat.Codec, field **chat.Call) {
 	present := *field != nil
-	if c.Flags(&present); !present {
+	c.Flags(&present)
+	if !present {
 		return
 	}
 	if *field == nil {
@@ -99,7 +100,8 @@ func walkCallSummaries(c *flat.Codec, notes []chat.Note) {
 	}
 	for i := range notes {
 		n, present := &notes[i], notes[i].Call != nil
-		if c.Flags(&present); !present {
+		c.Flags(&present)
+		if !present {
 			continue
 		}
 		if n.Call == nil {

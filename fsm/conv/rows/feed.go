@@ -141,7 +141,8 @@ func (h *Head) walk(c *flat.Codec) {
 	h.Card.Walk(c)
 	a := &h.Annotated
 	hasFlags := h.Archived || h.Awake || h.InCall
-	longest := hasFlags || h.Card.Picture != "" || a.Quiet != 0 || a.Answer != 0 || h.Called != Called{}
+	hasAttention := a.Quiet != 0 || a.Answer != 0 || h.Called != Called{}
+	longest := hasFlags || hasAttention || h.Card.Picture != ""
 	if c.More(h.Trimmed != 0 || a.Since != 0 || a.Deleted != 0 || longest) {
 		flat.Uint(c, &h.Trimmed)
 	}
