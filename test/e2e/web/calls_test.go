@@ -121,6 +121,7 @@ func makesVideoCall(t *testing.T, _ *clustertest.Cluster, ann, bob *person) {
 	bob.shot("shared screen on a phone")
 	call[bool](bob, "press", callButton("Share screen"), "")
 	run[bool](ann, `calls.captures("audio")`) // bob's screen has ended hers
+	run[bool](ann, `calls.watches(".call-screen video")`)
 	ann.shot("shared screen")
 	call[bool](bob, "press", callButton("Stop sharing"), "")
 	call[bool](ann, "gone", ".call video")

@@ -5,7 +5,7 @@ import { Observable } from "../state/observable.js";
 import { CallAudio } from "./audio.js";
 import { Capture, localError, requireSupport } from "./capture.js";
 import { Connection } from "./connection.js";
-import { leaveSeat, pause, sendOffer, takeSeat } from "./signaling.js";
+import { abandonSeat, leaveSeat, pause, sendOffer, takeSeat } from "./signaling.js";
 import { isOver, videoOf } from "./state.js";
 const outageMax = 45_000; // ms without media; the server has freed the seat well before that
 const unreachable = (cause) => localError("media_unreachable", "cannot reach the server's media port over UDP or TCP: check the firewall and calls.advertise", cause);
@@ -44,9 +44,14 @@ export class JoinedCall {
         this.client = client;
         this.conv = conv;
         this.#devices = { ...options.devices };
-        const leave = () => void this.leave();
-        globalThis.addEventListener?.("pagehide", leave);
-        this.#stops.push(() => globalThis.removeEventListener?.("pagehide", leave), client.on("state", ({ phase }) => phase === "closed" && leave()));
+        const pageHidden = () => {
+            if (this.#seat)
+                abandonSeat(client, conv, this.#seat);
+            this.#end(); // the page may come back from the back/forward cache
+        };
+        globalThis.addEventListener?.("pagehide", pageHidden);
+        this.#stops.push(() => globalThis.removeEventListener?.("pagehide", pageHidden));
+        this.#stops.push(client.on("state", ({ phase }) => phase === "closed" && this.#end()));
         this.#run(options).catch((cause) => this.#end(asChatError(cause, "internal", "the call failed")));
     }
     /** Returns the current state. The result is the same object until the call changes. */

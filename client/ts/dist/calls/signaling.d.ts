@@ -19,6 +19,8 @@ export declare function takeSeat(client: Caller, conv: string, how: {
 }, wanted: () => boolean): Promise<Seat>;
 /** Frees a seat, unless a later join has taken it. */
 export declare function leaveSeat(client: Caller, conv: string, { call, seat_id }: Seat): Promise<void>;
+/** Frees a seat from a page that is being closed. That page cannot wait for anything, not even for a token, so it uses the latest one. */
+export declare function abandonSeat(client: Client, conv: string, { call, seat_id }: Seat): void;
 /** Declines a call, which stops ringing on all of the user's devices. It has no effect if the user has already answered on one of them. */
 export declare function declineCall(client: Client, conv: string, call: number): Promise<void>;
 /** Exchanges an offer for the answer of the call's host. It is not repeated, because every failure leads to a new offer. */

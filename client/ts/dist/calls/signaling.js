@@ -8,8 +8,7 @@ const pathOf = (conv, action = "") => `/v1/conversations/${encodeURIComponent(co
 export const pause = (ms) => new Promise((done) => setTimeout(done, ms));
 /** Sends a command, and repeats it with the same key after temporary errors, for as long as it is `wanted`. */
 async function command(client, path, body, wanted = () => true) {
-    // With keepalive, a request that leaves a call outlives its page.
-    const request = { key: newID(), timeout: responseWithin, keepalive: true };
+    const request = { key: newID(), timeout: responseWithin };
     for (let retries = 0;; retries++) {
         try {
             return await client.http("POST", path, body, request);
@@ -31,6 +30,11 @@ export function takeSeat(client, conv, how, wanted) {
 /** Frees a seat, unless a later join has taken it. */
 export function leaveSeat(client, conv, { call, seat_id }) {
     return command(client, pathOf(conv, "/leave"), { call: call.id, seat_id });
+}
+/** Frees a seat from a page that is being closed. That page cannot wait for anything, not even for a token, so it uses the latest one. */
+export function abandonSeat(client, conv, { call, seat_id }) {
+    const request = { token: client.link.tokens.checked, key: newID(), body: { call: call.id, seat_id }, keepalive: true };
+    client.nodes.http("POST", pathOf(conv, "/leave"), request).catch(() => { }); // the server also frees a silent seat
 }
 /** Declines a call, which stops ringing on all of the user's devices. It has no effect if the user has already answered on one of them. */
 export function declineCall(client, conv, call) {

@@ -6,7 +6,7 @@ import { Observable } from "../state/observable.js";
 import { CallAudio } from "./audio.js";
 import { Capture, localError, requireSupport, type DeviceChoice, type DeviceKind, type Source } from "./capture.js";
 import { Connection } from "./connection.js";
-import { leaveSeat, pause, sendOffer, takeSeat, type Seat } from "./signaling.js";
+import { abandonSeat, leaveSeat, pause, sendOffer, takeSeat, type Seat } from "./signaling.js";
 import { isOver, videoOf, type CallState, type Participant } from "./state.js";
 import type { Status } from "./status.js";
 
@@ -63,9 +63,13 @@ export class JoinedCall {
     options: JoinOptions,
   ) {
     this.#devices = { ...options.devices };
-    const leave = () => void this.leave();
-    globalThis.addEventListener?.("pagehide", leave);
-    this.#stops.push(() => globalThis.removeEventListener?.("pagehide", leave), client.on("state", ({ phase }) => phase === "closed" && leave()));
+    const pageHidden = () => {
+      if (this.#seat) abandonSeat(client, conv, this.#seat);
+      this.#end(); // the page may come back from the back/forward cache
+    };
+    globalThis.addEventListener?.("pagehide", pageHidden);
+    this.#stops.push(() => globalThis.removeEventListener?.("pagehide", pageHidden));
+    this.#stops.push(client.on("state", ({ phase }) => phase === "closed" && this.#end()));
     this.#run(options).catch((cause) => this.#end(asChatError(cause, "internal", "the call failed")));
   }
 

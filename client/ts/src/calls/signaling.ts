@@ -27,8 +27,7 @@ export const pause = (ms: number): Promise<void> => new Promise((done) => setTim
 
 /** Sends a command, and repeats it with the same key after temporary errors, for as long as it is `wanted`. */
 async function command<T>(client: Caller, path: string, body: object, wanted = () => true): Promise<T> {
-  // With keepalive, a request that leaves a call outlives its page.
-  const request = { key: newID(), timeout: responseWithin, keepalive: true };
+  const request = { key: newID(), timeout: responseWithin };
   for (let retries = 0; ; retries++) {
     try {
       return await client.http<T>("POST", path, body, request);
@@ -49,6 +48,12 @@ export function takeSeat(client: Caller, conv: string, how: { call?: number; vid
 /** Frees a seat, unless a later join has taken it. */
 export function leaveSeat(client: Caller, conv: string, { call, seat_id }: Seat): Promise<void> {
   return command(client, pathOf(conv, "/leave"), { call: call.id, seat_id });
+}
+
+/** Frees a seat from a page that is being closed. That page cannot wait for anything, not even for a token, so it uses the latest one. */
+export function abandonSeat(client: Client, conv: string, { call, seat_id }: Seat): void {
+  const request = { token: client.link.tokens.checked, key: newID(), body: { call: call.id, seat_id }, keepalive: true };
+  client.nodes.http("POST", pathOf(conv, "/leave"), request).catch(() => {}); // the server also frees a silent seat
 }
 
 /** Declines a call, which stops ringing on all of the user's devices. It has no effect if the user has already answered on one of them. */

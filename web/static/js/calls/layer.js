@@ -18,7 +18,7 @@ function listenForShortcut() {
   const onKeyDown = (/** @type {KeyboardEvent} */ event) => {
     const command = (event.ctrlKey || event.metaKey) && event.shiftKey;
     if (!command || letterOf(event) !== "h") return;
-    const button = document.querySelector(".call-incoming .call-go") ?? document.querySelector(".call .call-controls button");
+    const button = [".call-incoming .call-go", ".call-mute", ".call button"].map((selector) => document.querySelector(selector)).find(Boolean);
     if (!(button instanceof HTMLElement)) return;
     event.preventDefault();
     button.focus();

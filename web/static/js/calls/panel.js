@@ -34,16 +34,19 @@ export function CallPanel(props) {
   const staged = hasVideo && !collapsed;
   useEffect(() => void (!staged && document.fullscreenElement === panel.current && document.exitFullscreen()), [staged]);
   const toggleFullScreen = () => (document.fullscreenElement ? document.exitFullscreen() : panel.current.requestFullscreen()).catch(() => {});
+  // It comes first, so that Mute does not move from under the pointer when somebody turns on a camera.
   const videoToggle = html`<${IconButton} icon=${collapsed ? icons.expand : icons.collapse} label=${collapsed ? t("calls.showVideo") : t("calls.hideVideo")}
     onClick=${() => setCollapsed(!collapsed)} />`;
-  return html`<section class="call" ref=${panel} data-phase=${state.phase} aria-label=${t("calls.voice")}>
+  return html`<section class=${staged ? "call staged" : "call"} ref=${panel} data-phase=${state.phase} aria-label=${t("calls.voice")}>
     <div class="call-bar">
       <div class="call-title"><a class="cut" dir="auto" translate="no" href=${addressOf(room.id)} onClick=${openHere}>${model.title(room)}</a>
         ${!ended && html`<${Progress} model=${model} state=${state} />`}</div>
       ${!staged && state.participants.length > 0 && html`<${Names} model=${model} state=${state} />`}
       <div class="call-controls">
-        ${!ended && html`<${Controls} call=${call} state=${state}>${hasVideo && videoToggle}<//>`}
-        ${ended && html`<${IconButton} icon="close" label=${t("common.close")} onClick=${() => requests.close()} />`}</div></div>
+        ${hasVideo && videoToggle}
+        ${ended
+          ? html`<${IconButton} icon="close" label=${t("common.close")} onClick=${() => requests.close()} />`
+          : html`<${Controls} call=${call} state=${state} />`}</div></div>
     ${ended
       ? state.error && html`<${Failure} ...${props} joined=${state.call?.id} error=${state.error} />`
       : html`<${Notices} call=${call} state=${state} />`}
@@ -74,18 +77,17 @@ function Progress({ model, state: { phase, call, participants } }) {
     ${!waiting && call && html`<span class="num" role="timer" dir="ltr">${elapsedText(now - (call.answered ?? call.started), locale)}</span>`}</small>`;
 }
 
-/** @param {{call: JoinedCall, state: CallState, children?: unknown}} props the children are further buttons */
-function Controls({ call, state: { phase, muted, camera, sharing }, children }) {
+/** @param {{call: JoinedCall, state: CallState}} props */
+function Controls({ call, state: { phase, muted, camera, sharing } }) {
   const [choosing, setChoosing] = useState(false);
   const disabled = phase === "preparing";
-  return html`<${IconButton} class=${muted ? "tool off" : "tool"} icon=${muted ? icons.microphoneOff : icons.microphone}
+  return html`<${IconButton} class=${muted ? "tool call-mute off" : "tool call-mute"} icon=${muted ? icons.microphoneOff : icons.microphone}
       label=${muted ? t("calls.unmute") : t("calls.mute")} onClick=${() => call.setMuted(!muted)} />
     <${IconButton} class=${camera ? "tool on" : "tool"} icon=${camera ? icons.camera : icons.cameraOff} disabled=${disabled}
       label=${camera ? t("calls.cameraOff") : t("calls.cameraOn")} onClick=${() => call.setCamera(!camera)} />
     ${!!navigator.mediaDevices?.getDisplayMedia && html`<${IconButton} class=${sharing ? "tool on" : "tool"} icon=${icons.screen} disabled=${disabled}
       label=${sharing ? t("calls.stopSharing") : t("calls.shareScreen")} onClick=${() => call.setSharing(!sharing)} />`}
     <${IconButton} icon=${icons.devices} label=${t("calls.devices")} disabled=${disabled} onClick=${() => setChoosing(true)} />
-    ${children}
     <button class="btn stop call-leave" onClick=${() => call.leave()}><${Icon} name=${icons.hangUp} /><span>${t("calls.leave")}</span></button>
     ${choosing && html`<${DevicesDialog} call=${call} onClose=${() => setChoosing(false)} />`}`;
 }
