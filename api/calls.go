@@ -37,11 +37,11 @@ func (s *Server) joinCall(c *call, body joinCallBody) error {
 	if err != nil || id.IsZero() {
 		return chat.E("http", chat.Invalid, keyRule, err)
 	}
-	if body.To != "" {
-		err := cmp.Or(require(chat.ValidUserID(string(body.To)), "the to field must be "+chat.UserIDRule), c.complete(&wire.SendRequest{To: body.To}))
-		if err != nil {
-			return err
-		}
+	if body.To != "" && !chat.ValidUserID(string(body.To)) {
+		return invalid("the to field must be " + chat.UserIDRule)
+	}
+	if err := c.complete(&wire.SendRequest{To: body.To}); err != nil { // the path must agree with it, as for a message
+		return err
 	}
 	req := calls.Join{Conv: c.conv, ID: id, Call: body.Call, Video: body.Video, TakeOver: body.TakeOver, To: body.To}
 	joined, seat, err := s.deps.Calls.Join(c.ctx(), c.caller(), req)

@@ -320,8 +320,8 @@ func (w *Worker) lags(t *task, index uint64) bool {
 func (w *Worker) done(t *task, after time.Duration) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	mayHurry := !t.waited || len(t.rings) > 0
-	if t.again && (mayHurry || t.home != t.group || after == 0) {
+	keepsWaiting := t.waited && len(t.rings) == 0 && t.home == t.group // for the user to read on another device
+	if t.again && (!keepsWaiting || after == 0) {
 		after = sooner(after, max(time.Until(t.at), time.Millisecond))
 	}
 	w.lane(t.bulk).free++

@@ -1,7 +1,6 @@
 package writes
 
 import (
-	"cmp"
 	"context"
 
 	"github.com/chatnode/chatnode/auth"
@@ -57,14 +56,16 @@ func (s *Sender) checkCallee(ctx context.Context, who *auth.Principal, join *con
 	if deleted, _ := firstDeleted(s.backend, peer); deleted != "" { // as for a message, an unreadable account prevents nothing
 		return blameDeleted(fsm.Refuse(chat.Forbidden, ""), deleted).Err("call")
 	}
-	var userGroup, identity fsm.Result
 	if join.Direct != "" {
-		userGroup = s.userGroups.RejectHandles(ctx, peer)
-	}
-	if s.identities != nil {
-		if account := s.identities.ResolveCached(ctx, peer)[peer]; account != "" {
-			identity = s.ResolverFor(who).rejection(ctx, peer, account)
+		if err := s.userGroups.RejectHandles(ctx, peer).Err("call"); err != nil {
+			return err
 		}
 	}
-	return cmp.Or(userGroup.Err("call"), identity.Err("call"))
+	if s.identities == nil {
+		return nil
+	}
+	if account := s.identities.ResolveCached(ctx, peer)[peer]; account != "" {
+		return s.ResolverFor(who).rejection(ctx, peer, account).Err("call")
+	}
+	return nil
 }
