@@ -15,6 +15,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
@@ -48,16 +49,15 @@ func TestCalls(t *testing.T) {
 		permitDevice(p, "camera", browser.PermissionSettingGranted)
 	}
 
-	for _, part := range []struct {
+	type part struct {
 		name string
 		run  func(*testing.T, *clustertest.Cluster, *person, *person)
-	}{
-		{"a denied microphone rings nobody, and a call is declined", declinesCall},
-		{"a video call", makesVideoCall},
-		{"a call moves to another tab, and ends with it", movesCall},
-		{"a channel's call fills up", fillsCall},
-		{"the console makes a test call", makesTestCall},
-	} {
+	}
+	parts := []part{{"a denied microphone rings nobody, and a call is declined", declinesCall}, {"a video call", makesVideoCall}}
+	if require.IsExtended() {
+		parts = append(parts, part{"a call moves to another tab, and ends with it", movesCall}, part{"a channel's call fills up", fillsCall})
+	}
+	for _, part := range append(parts, part{"the console makes a test call", makesTestCall}) {
 		if !t.Run(part.name, func(t *testing.T) { part.run(t, c, within(t, ann), within(t, bob)) }) {
 			return
 		}
@@ -65,6 +65,7 @@ func TestCalls(t *testing.T) {
 }
 
 func declinesCall(t *testing.T, _ *clustertest.Cluster, ann, bob *person) {
+	t.Helper()
 	for _, address := range call[[]string](ann, "loaded") {
 		if strings.HasSuffix(address, "/calls.js") {
 			t.Errorf("%s was downloaded before the first call", address)
@@ -91,6 +92,7 @@ func declinesCall(t *testing.T, _ *clustertest.Cluster, ann, bob *person) {
 }
 
 func makesVideoCall(t *testing.T, _ *clustertest.Cluster, ann, bob *person) {
+	t.Helper()
 	call[bool](ann, "press", startVideoCall, "")
 	call[string](bob, "says", ".call-incoming", "Incoming video call")
 	accessibleIn(bob, bob.window)
@@ -132,6 +134,7 @@ func makesVideoCall(t *testing.T, _ *clustertest.Cluster, ann, bob *person) {
 	run[bool](ann, `calls.captures("")`)
 	call[bool](bob, "contains", ".muted[data-seat-of=ann]", "")
 	bob.shot("voice call on a phone")
+	accessibleIn(bob, bob.window)
 
 	call[bool](bob, "press", ".call-leave", "")
 	call[bool](ann, "announces", ".call-news", "Call ended")
@@ -170,6 +173,7 @@ func movesCall(_ *testing.T, c *clustertest.Cluster, ann, bob *person) {
 }
 
 func fillsCall(t *testing.T, c *clustertest.Cluster, ann, bob *person) {
+	t.Helper()
 	call[bool](ann, "press", ".conv", "Everybody")
 	call[bool](bob, "press", ".conv", "Everybody")
 	call[bool](ann, "press", startCall, "")
@@ -198,12 +202,13 @@ func fillsCall(t *testing.T, c *clustertest.Cluster, ann, bob *person) {
 	call[bool](bob, "press", ".call-leave", "")
 }
 
-func makesTestCall(t *testing.T, c *clustertest.Cluster, ann, _ *person) {
+func makesTestCall(t *testing.T, c *clustertest.Cluster, _, _ *person) {
+	t.Helper()
 	n := c.Nodes[0]
 	if _, stderr, code := clustertest.Run(t, "user", "admin", "ann", "--addr", n.URL(), "--auth-secret-file", c.SecretFile()); code != 0 {
 		t.Fatal(stderr)
 	}
-	ann.follow(n.URL() + "/console/calls")
+	ann := open(fullChromium(t), t, n.URL()+"/console/calls", laptop())
 	call[bool](ann, "fill", "#user", "ann")
 	call[bool](ann, "fill", "#password", "correct horse")
 	call[bool](ann, "press", "form .btn.main", "")
