@@ -17,13 +17,14 @@ source scripts/steps.sh
 
 export GORACE=atexit_sleep_ms=0
 
-# Every package that is in none of these five lists belongs to the integration tier, so a new
+# Every package that is in none of these six lists belongs to the integration tier, so a new
 # package cannot be left out.
 web_packages=(./test/e2e/{web,typescript,clients,sso,smtp,site})
 sdk_packages=(./test/e2e/sdks) # also in the web tier
 system_packages=(./test/e2e/filetools ./test/e2e/newcomer)
 fault_packages=(./internal/testkit/fault/{clock,disk,faultfs,netlab}) # also in the system tier
 vm_packages=(./test/e2e/vm) # in the extended tier
+call_packages=(./test/e2e/calls) # also in the extended tier, where they run alone because they measure audio
 # The tests of ./test/e2e/web that use Firefox or WebKit belong to the system tier.
 system_browser_tests='Firefox|WebKit|^TestPrivateEverywhere$'
 # These tests of ./test/e2e/clients and ./test/e2e/sdks run mypy and ruff, so they belong to the linters.
@@ -129,7 +130,8 @@ concurrent() {
 # integration_packages prints the directories of the integration tier. Of those, concurrent_packages prints the ones that need the race
 # detector, and race_packages the ones that get it in that tier.
 integration_packages() {
-	tags=e2e list ./... | tags=e2e except "${web_packages[@]}" "${sdk_packages[@]}" "${system_packages[@]}" "${fault_packages[@]}" "${vm_packages[@]}"
+	tags=e2e list ./... | tags=e2e except "${web_packages[@]}" "${sdk_packages[@]}" "${system_packages[@]}" "${fault_packages[@]}" "${vm_packages[@]}" \
+		"${call_packages[@]}"
 }
 
 concurrent_packages() {
@@ -262,7 +264,7 @@ system() {
 extended() {
 	local tests web_tests with_race extended_tests='require[.](Is)?Extended[(]'
 	local step_timeout=60m # three packages share the cores, and one alone takes 20 minutes
-	tests=$(tests_with "$extended_tests" $(list ./... | except "${web_packages[@]}" "${vm_packages[@]}")) || exit
+	tests=$(tests_with "$extended_tests" $(list ./... | except "${web_packages[@]}" "${vm_packages[@]}" "${call_packages[@]}")) || exit
 	web_tests=$(tests_with "$extended_tests" "${web_packages[@]}") || exit
 	with_race=$(concurrent_packages | except $(race_packages) "${seeded_packages[@]}") || exit
 	test_step extended-race race_test $with_race
@@ -270,6 +272,7 @@ extended() {
 	test_step extended-seeded go_test "${seeded_packages[@]}"
 	CHATNODE_EXTENDED=1 selected_step extended "$tests"
 	CHATNODE_EXTENDED=1 selected_step extended-web "$web_tests" -p 1
+	CHATNODE_EXTENDED=1 test_step extended-calls go_test "${call_packages[@]}"
 	CHATNODE_EXTENDED=1 step_timeout=120m test_step extended-vm go_test "${vm_packages[@]}"
 	binaries_step chaos-extended make --no-print-directory --assume-old=build chaos-extended
 }

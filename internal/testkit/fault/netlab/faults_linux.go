@@ -36,7 +36,31 @@ func (h *Host) Loss(percent int) error {
 
 // Rate limits what the host sends.
 func (h *Host) Rate(kbit int) error {
-	return h.run("tc", "qdisc", "replace", "dev", "e0", "root", "tbf", "rate", fmt.Sprintf("%dkbit", kbit), "burst", "16kb", "latency", "400ms")
+	return limitRate(h.Name, "e0", kbit)
+}
+
+// ReceiveRate limits what the host receives.
+func (h *Host) ReceiveRate(kbit int) error {
+	return limitRate(h.bridge, h.bridgePort, kbit)
+}
+
+func limitRate(namespace, device string, kbit int) error {
+	return ip("netns", "exec", namespace, "tc", "qdisc", "replace", "dev", device, "root", "tbf", "rate", fmt.Sprintf("%dkbit", kbit),
+		"burst", "16kb", "latency", "400ms")
+}
+
+// BlockUDP drops the UDP packets that arrive at the host.
+func (h *Host) BlockUDP() error {
+	return h.nft("add rule inet fault in meta l4proto udp counter drop\n")
+}
+
+// MapPort forwards the UDP and TCP traffic that other hosts send to one port to another, as a container engine does. It is no fault, so
+// [Lab.Heal] leaves it.
+func (h *Host) MapPort(outside, inside int) error {
+	return h.nft(fmt.Sprintf(`add table ip mapped
+add chain ip mapped pre { type nat hook prerouting priority -100; }
+add rule ip mapped pre meta l4proto { tcp, udp } th dport %d dnat to %s:%d
+`, outside, h.Addr, inside))
 }
 
 // Heal takes back every fault on every host.
@@ -46,6 +70,7 @@ func (l *Lab) Heal() error {
 		h.stopDelay()
 		errs = append(errs, h.nft(plainChain))
 		_ = h.run("tc", "qdisc", "del", "dev", "e0", "root") // an error says that there was none
+		_ = ip("netns", "exec", h.bridge, "tc", "qdisc", "del", "dev", h.bridgePort, "root")
 	}
 	return errors.Join(errs...)
 }

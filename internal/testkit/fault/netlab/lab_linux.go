@@ -26,6 +26,8 @@ type Host struct {
 	Addr netip.Addr
 	file *os.File // the namespace
 
+	bridge, bridgePort string // the namespace and the device at the other end of the host's link
+
 	mu        sync.Mutex
 	delays    *delays // nil without a delay
 	distances []*delays
@@ -85,6 +87,7 @@ func (l *Lab) addHost(h *Host, i int) error {
 	if err := ip("netns", "add", h.Name); err != nil {
 		return err
 	}
+	h.bridge, h.bridgePort = sw, port
 	l.hosts = append(l.hosts, h)
 	for _, args := range [][]string{
 		{"link", "add", "e0", "netns", h.Name, "type", "veth", "peer", "name", port, "netns", sw},
