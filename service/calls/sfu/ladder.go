@@ -30,6 +30,8 @@ const (
 	// A link is congested if all packets of an interval waited in queues for delayMax, unless that delay has just shrunk by drainMin.
 	delayMax = 100 * time.Millisecond
 	drainMin = 20 * time.Millisecond
+	// With fewer packets, it takes two intervals. Firefox counts a brief stall of its own threads as delay.
+	delayPacketsMin = 8
 
 	// Loss is judged over this many packets, because a few cannot tell a lossy link from a congested one.
 	lossPacketsMin = 150
@@ -113,8 +115,10 @@ func (l *ladder) isQueueing(sample linkSample) bool {
 		return sample.overflow
 	}
 	draining := sample.delay <= l.delay-drainMin
+	confirmed := sample.received >= delayPacketsMin || l.delay >= delayMax
 	l.delay = sample.delay
-	return sample.overflow || sample.delay >= delayMax && !draining
+	standingQueue := sample.delay >= delayMax && confirmed && !draining
+	return sample.overflow || standingQueue
 }
 
 func (l *ladder) isLosing(sample linkSample) bool {

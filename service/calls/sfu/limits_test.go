@@ -158,6 +158,11 @@ func TestLadder(t *testing.T) {
 			return linkSample{received: 20}
 		}
 	}
+	samples := 0
+	stalls := func(videoLevel) linkSample {
+		samples++
+		return linkSample{received: 2, delay: time.Duration(samples%2) * time.Second}
+	}
 	always := func(s linkSample) func(videoLevel) linkSample { return func(videoLevel) linkSample { return s } }
 	for name, c := range map[string]struct {
 		feedback func(videoLevel) linkSample
@@ -169,6 +174,7 @@ func TestLadder(t *testing.T) {
 		"hardly fits the audio": {fits(videoOff - 1), quality{videoOff, 0}},
 		"loses a fifth":         {always(linkSample{received: 16, lost: 4}), quality{videoLarge, 2}},
 		"loses half":            {always(linkSample{received: 10, lost: 10}), quality{videoOff, 2}},
+		"stalls briefly":        {stalls, quality{videoLarge, 1}},
 		"overflows":             {always(linkSample{overflow: true}), quality{videoOff, 0}},
 	} {
 		spent, last := climb(c.feedback)
