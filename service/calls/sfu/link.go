@@ -19,7 +19,8 @@ const (
 	// unreportedPacketsMax is how many of the latest packets can be matched with feedback. It divides 65,536.
 	unreportedPacketsMax = 2048
 	// The shortest transit time is forgotten after one to two of these periods, because routes change and clocks drift.
-	baselinePeriod    = 30 * time.Second
+	// Until then, a slower route looks like a queue, and pauses the video.
+	baselinePeriod    = 10 * time.Second
 	referenceTimeUnit = 64 * time.Millisecond
 )
 
