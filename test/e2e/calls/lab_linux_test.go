@@ -126,7 +126,8 @@ func (l *lab) post(t *testing.T, node int, path, body string) {
 	response, err := l.http.Do(request)
 	must(t, err)
 	defer response.Body.Close()
-	if answer, _ := io.ReadAll(response.Body); response.StatusCode >= http.StatusMultipleChoices {
+	answer, _ := io.ReadAll(response.Body)
+	if response.StatusCode >= http.StatusMultipleChoices {
 		t.Fatalf("POST %s: %s: %s", path, response.Status, answer)
 	}
 }
