@@ -80,6 +80,7 @@ linters:
       - {path: '^test/compat/', source: '(eachRelease|extendedReleases)\(t, func', linters: [thelper]} # subtests, not helpers
       - {path: '^shard/router/', source: 'virtually\(t, func', linters: [thelper]} # likewise
       - {path: '^test/simulated/', source: 'func\((t|_) \*testing.T, c \*cluster\)', linters: [thelper]} # likewise
+      - {path: '^test/e2e/calls/calls_linux_test', linters: [thelper]} # likewise
       - {path: '^service/backup/', source: 'each(Key|Layout)\(t, func', linters: [thelper]} # likewise
 formatters:
   enable: [gofmt]

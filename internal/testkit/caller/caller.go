@@ -7,7 +7,6 @@ package caller
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"net"
 	"sync"
 
@@ -166,15 +165,28 @@ func (c *Caller) codecs() (*webrtc.MediaEngine, *interceptor.Registry, error) {
 		}
 	}
 	rtx := webrtc.RTPCodecCapability{MimeType: webrtc.MimeTypeRTX, ClockRate: 90000, SDPFmtpLine: "apt=96"}
-	err := errors.Join(
-		engine.RegisterCodec(webrtc.RTPCodecParameters{RTPCodecCapability: vp8, PayloadType: VideoType}, webrtc.RTPCodecTypeVideo),
-		engine.RegisterCodec(webrtc.RTPCodecParameters{RTPCodecCapability: rtx, PayloadType: retransmissionType}, webrtc.RTPCodecTypeVideo),
-		webrtc.ConfigureNackWithOptions(engine, chain, []nack.GeneratorOption{nack.GeneratorMaxNacksPerPacket(10)}),
-		webrtc.ConfigureRTCPReports(chain),
-		webrtc.ConfigureSimulcastExtensionHeaders(engine),
-		webrtc.ConfigureTWCCSender(engine, chain),
-	)
+	video := []webrtc.RTPCodecParameters{{RTPCodecCapability: vp8, PayloadType: VideoType}, {RTPCodecCapability: rtx, PayloadType: retransmissionType}}
+	for _, codec := range video {
+		if err := engine.RegisterCodec(codec, webrtc.RTPCodecTypeVideo); err != nil {
+			return nil, nil, err
+		}
+	}
+	err := addFeedback(engine, chain)
 	return engine, chain, err
+}
+
+func addFeedback(engine *webrtc.MediaEngine, chain *interceptor.Registry) error {
+	generator := []nack.GeneratorOption{nack.GeneratorMaxNacksPerPacket(10)}
+	if err := webrtc.ConfigureNackWithOptions(engine, chain, generator); err != nil {
+		return err
+	}
+	if err := webrtc.ConfigureRTCPReports(chain); err != nil {
+		return err
+	}
+	if err := webrtc.ConfigureSimulcastExtensionHeaders(engine); err != nil {
+		return err
+	}
+	return webrtc.ConfigureTWCCSender(engine, chain)
 }
 
 func (c *Caller) addControl() (err error) {

@@ -79,7 +79,8 @@ func (c *Caller) addStreams() error {
 func (c *Caller) addTrack(kind Kind, track webrtc.TrackLocal) (*webrtc.RTPSender, error) {
 	if kind == LargeCamera {
 		camera := c.streams[SmallCamera].sender
-		return camera, camera.AddEncoding(track)
+		err := camera.AddEncoding(track)
+		return camera, err
 	}
 	section, err := c.conn.AddTransceiverFromTrack(track, webrtc.RTPTransceiverInit{Direction: webrtc.RTPTransceiverDirectionSendonly})
 	if err != nil {

@@ -1,7 +1,6 @@
 package sfu
 
 import (
-	"errors"
 	"slices"
 	"strings"
 
@@ -22,29 +21,44 @@ const (
 // newConnection returns a connection that retransmits lost video in both directions, and whose outgoing packets pass through link.
 func newConnection(settings webrtc.SettingEngine, link *link) (*webrtc.PeerConnection, error) {
 	engine, chain := &webrtc.MediaEngine{}, &interceptor.Registry{}
-	register := func(kind webrtc.RTPCodecType, payloadType webrtc.PayloadType, codec webrtc.RTPCodecCapability) error {
-		return engine.RegisterCodec(webrtc.RTPCodecParameters{RTPCodecCapability: codec, PayloadType: payloadType}, kind)
+	if err := registerCodecs(engine); err != nil {
+		return nil, err
 	}
-	const audio, video = webrtc.RTPCodecTypeAudio, webrtc.RTPCodecTypeVideo
 	chain.Add(&sequencer{link: link}) // the first interceptor is closest to the network, so it also sees retransmissions
-	err := errors.Join(
-		register(audio, 63, webrtc.RTPCodecCapability{MimeType: mimeTypeRED, ClockRate: audioClockRate, Channels: 2, SDPFmtpLine: "111/111"}),
-		register(audio, 111, webrtc.RTPCodecCapability{
-			MimeType: webrtc.MimeTypeOpus, ClockRate: audioClockRate, Channels: 2, SDPFmtpLine: "minptime=10;useinbandfec=1",
-		}),
-		register(video, 96, webrtc.RTPCodecCapability{MimeType: webrtc.MimeTypeVP8, ClockRate: videoClockRate}),
-		register(video, 97, webrtc.RTPCodecCapability{MimeType: webrtc.MimeTypeRTX, ClockRate: videoClockRate, SDPFmtpLine: "apt=96"}),
-		webrtc.ConfigureNackWithOptions(engine, chain,
-			[]nack.GeneratorOption{nack.GeneratorMaxNacksPerPacket(nacksPerPacketMax)}, nack.ResponderSize(historyPackets)),
-		webrtc.ConfigureRTCPReports(chain),
-		webrtc.ConfigureSimulcastExtensionHeaders(engine),
-		webrtc.ConfigureTWCCSender(engine, chain), // with this feedback, a browser fits what it sends to its uplink
-	)
-	if err != nil {
+	if err := addFeedback(engine, chain); err != nil {
 		return nil, err
 	}
 	api := webrtc.NewAPI(webrtc.WithMediaEngine(engine), webrtc.WithInterceptorRegistry(chain), webrtc.WithSettingEngine(settings))
 	return api.NewPeerConnection(webrtc.Configuration{})
+}
+
+func registerCodecs(engine *webrtc.MediaEngine) error {
+	for _, codec := range []webrtc.RTPCodecParameters{
+		{PayloadType: 63, MimeType: mimeTypeRED, ClockRate: audioClockRate, Channels: 2, SDPFmtpLine: "111/111"},
+		{PayloadType: 111, MimeType: webrtc.MimeTypeOpus, ClockRate: audioClockRate, Channels: 2, SDPFmtpLine: "minptime=10;useinbandfec=1"},
+		{PayloadType: 96, MimeType: webrtc.MimeTypeVP8, ClockRate: videoClockRate},
+		{PayloadType: 97, MimeType: webrtc.MimeTypeRTX, ClockRate: videoClockRate, SDPFmtpLine: "apt=96"},
+	} {
+		kind, _, _ := strings.Cut(codec.MimeType, "/")
+		if err := engine.RegisterCodec(codec, webrtc.NewRTPCodecType(kind)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func addFeedback(engine *webrtc.MediaEngine, chain *interceptor.Registry) error {
+	generator := []nack.GeneratorOption{nack.GeneratorMaxNacksPerPacket(nacksPerPacketMax)}
+	if err := webrtc.ConfigureNackWithOptions(engine, chain, generator, nack.ResponderSize(historyPackets)); err != nil {
+		return err
+	}
+	if err := webrtc.ConfigureRTCPReports(chain); err != nil {
+		return err
+	}
+	if err := webrtc.ConfigureSimulcastExtensionHeaders(engine); err != nil {
+		return err
+	}
+	return webrtc.ConfigureTWCCSender(engine, chain) // with this feedback, a browser fits what it sends to its uplink
 }
 
 // preferRED makes a browser that has RED send it. Browsers offer it after Opus, and send the first codec of the answer.

@@ -27,9 +27,9 @@ type quality struct {
 var initialQuality = quality{video: videoSmall, redundancy: 1}
 
 const (
-	// A link is congested if all packets of an interval waited in queues for delayMax, unless that delay has just shrunk by drainMin.
-	delayMax = 100 * time.Millisecond
-	drainMin = 20 * time.Millisecond
+	// A link is congested if all packets of an interval waited in queues for delayMax, unless that delay has just shrunk by drainStep.
+	delayMax  = 100 * time.Millisecond
+	drainStep = 20 * time.Millisecond
 	// With fewer packets, it takes two intervals. Firefox counts a brief stall of its own threads as delay.
 	delayPacketsMin = 8
 
@@ -114,7 +114,7 @@ func (l *ladder) isQueueing(sample linkSample) bool {
 	if sample.received == 0 {
 		return sample.overflow
 	}
-	draining := sample.delay <= l.delay-drainMin
+	draining := sample.delay <= l.delay-drainStep
 	confirmed := sample.received >= delayPacketsMin || l.delay >= delayMax
 	l.delay = sample.delay
 	standingQueue := sample.delay >= delayMax && confirmed && !draining

@@ -66,13 +66,13 @@ func (s *slot) switchTo(from *source, first counters, now time.Time) {
 	if s.kind == webrtc.RTPCodecTypeAudio {
 		clockRate = audioClockRate
 	}
-	pause := max(now.Sub(s.newestAt).Milliseconds(), switchPauseMin.Milliseconds())
+	pause := max(now.Sub(s.newestAt).Milliseconds(), shortestSwitchPause.Milliseconds())
 	next := s.newest.plus(counters{seq: 1, timestamp: uint32(pause * clockRate / 1000), pictureID: 1, baseIndex: 1})
 	s.source, s.offset, s.oldest = from, next.minus(first), next.seq
 }
 
-// switchPauseMin is the length of an audio frame, so that the first frame of a source does not overlap the last one of its predecessor.
-const switchPauseMin = 20 * time.Millisecond
+// shortestSwitchPause is the length of an audio frame, so that the first frame of a source does not overlap the last one of its predecessor.
+const shortestSwitchPause = 20 * time.Millisecond
 
 // translate returns the slot's numbers for a packet of its source, or false if the packet is from before the switch.
 func (s *slot) translate(in counters, now time.Time) (counters, bool) {

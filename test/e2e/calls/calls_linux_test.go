@@ -133,7 +133,7 @@ func (c *team) loss(t *testing.T, percent int, concealedPercentMax float64) {
 	c.measureDownlink(t, concealedPercentMax, smoothFramesPerSecond)
 }
 
-// If the camera has been paused, it returns when the link has recovered.
+// The simulated camera needs so little that it may fit. If it has been paused, it returns when the link has recovered.
 func (c *team) narrowDownlink(t *testing.T) {
 	must(t, c.far.ReceiveRate(300))
 	c.measureDownlink(t, cleanPercent, 0)
