@@ -29,7 +29,7 @@ func start(t *testing.T) *media.Process {
 	return startWith(t, media.Config{Listen: "127.0.0.1:0"})
 }
 
-// startWith fails the test if the child is restarted, which would hide a panic or a data race.
+// startWith fails the test if the child is restarted, which would hide a panic.
 func startWith(t *testing.T, config media.Config) *media.Process {
 	t.Helper()
 	process := startFallible(t, config)
