@@ -186,6 +186,10 @@ func addFeedback(engine *webrtc.MediaEngine, chain *interceptor.Registry) error 
 	if err := webrtc.ConfigureSimulcastExtensionHeaders(engine); err != nil {
 		return err
 	}
+	// A browser numbers its packets, which makes the forwarding unit record their arrival and report it.
+	if err := webrtc.ConfigureTWCCHeaderExtensionSender(engine, chain); err != nil {
+		return err
+	}
 	return webrtc.ConfigureTWCCSender(engine, chain)
 }
 

@@ -40,6 +40,14 @@ const (
 
 var packetsPerPicture = [streamKinds]int{SmallCamera: 1, LargeCamera: 5, Screen: 5}
 
+// PacketsPerSecond returns the rate at which a caller sends a stream, unless it lacks the CPU time.
+func (k Kind) PacketsPerSecond() float64 {
+	if k == Microphone {
+		return 1 / tick.Seconds()
+	}
+	return float64(packetsPerPicture[k]) / (ticksPerPicture * tick).Seconds()
+}
+
 // stream belongs to the goroutine that sends, except for keyFrameWanted.
 type stream struct {
 	track          *webrtc.TrackLocalStaticRTP
