@@ -2,7 +2,6 @@ package bench
 
 import (
 	"context"
-	"errors"
 	"io"
 	"net/rpc"
 	"net/rpc/jsonrpc"
@@ -41,16 +40,22 @@ type subscriber struct {
 	seen atomic.Uint64 // last, for others
 }
 
-// ServeClients serves calls from a [Storm] or [Fanout] in another process until in is closed.
-func ServeClients(ctx context.Context, in io.Reader, out io.WriteCloser) error {
+// ServeClients serves requests from a [Storm], [Fanout] or [Calls] in another process until in is closed. The program supplies the
+// participants of calls, so that the other users of this package do not link a WebRTC library.
+func ServeClients(ctx context.Context, in io.Reader, out io.WriteCloser, participants any) error {
 	c := &Clients{ctx: ctx, before: newSharedHist(), after: newSharedHist(), resumed: newSharedHist()}
 	s := rpc.NewServer()
-	if err := errors.Join(s.Register(c), s.Register(newViewers(ctx))); err != nil {
-		return err
+	for name, service := range map[string]any{"Clients": c, "Viewers": newViewers(ctx), "Participants": participants} {
+		if err := s.RegisterName(name, service); err != nil {
+			return err
+		}
 	}
 	s.ServeCodec(jsonrpc.NewServerCodec(duplex{in, out}))
 	return nil // its connections end with the process
 }
+
+// Yield lets the whole process run only when a CPU is otherwise idle.
+func (*Clients) Yield(_ struct{}, _ *struct{}) error { return yield() }
 
 // duplex is a connection of two pipes.
 type duplex struct {

@@ -133,17 +133,30 @@ type flight struct {
 }
 
 func (w LatencyLoad) point(ctx context.Context, r *Run, convs []chat.ConvID, rate, share float64, label string) error {
+	res, err := w.measure(ctx, r, convs, rate, share, label, func() {})
+	if err != nil {
+		return err
+	}
+	return r.Sink.Add(res)
+}
+
+// measure runs the load at one rate. It calls opens when the warm-up ends, in a goroutine that it waits for.
+func (w LatencyLoad) measure(ctx context.Context, r *Run, convs []chat.ConvID, rate, share float64, label string, opens func()) (Result, error) {
 	f, err := w.open(ctx, r, convs)
 	if err != nil {
 		f.close()
-		return err
+		return Result{}, err
 	}
 	r.say("%s: warming up for %v, then measuring for %v", label, w.Warmup, w.Duration)
 	elections, watching := r.elections(ctx), r.watchBacklog(ctx)
 	before := make(chan launch.Usage, 1)
 	f.begin = time.Now()
 	sent := f.send(ctx, rate, r.Seed, func() {
-		go func() { before <- r.Target.Usage() }() // the schedule does not wait for it
+		go func() { // the schedule does not wait for it
+			used := r.Target.Usage()
+			opens()
+			before <- used
+		}()
 	})
 	backlog := watching()
 	drained(ctx, &f.out)
@@ -166,15 +179,15 @@ func (w LatencyLoad) point(ctx context.Context, r *Run, convs []chat.ConvID, rat
 	maps.Copy(res.Values, backlog)
 	res.Errors = f.errors.counts()
 	if err := r.use(&res, used); err != nil {
-		return err
+		return Result{}, err
 	}
 	elections(&res)
 	if err := ctx.Err(); err != nil {
-		return err
+		return Result{}, err
 	}
 	r.say("%s: ack p50 %.2f p99 %.2f ms, to a subscriber p50 %.2f p99 %.2f ms", label,
 		res.Latency["ack"].P50, res.Latency["ack"].P99, res.Latency["end_to_end"].P50, res.Latency["end_to_end"].P99)
-	return r.Sink.Add(res)
+	return res, nil
 }
 
 // open connects senders and, on other nodes, readers of every conversation.

@@ -50,6 +50,16 @@ var glossary = []struct{ workload, name, title, meaning string }{
 	{"views", "memory_ratio", "", "The heap and stack of an idle live view, divided by those of a WebSocket with one subscription."},
 	{"views", "reaction_reads", "", "The front-ends' read requests for all viewers together, from a burst of reactions until every viewer shows it."},
 
+	{"calls", "media_cores", "", "The CPU time of the media process, in cores."},
+	{"calls", "media_rss_mib", "Media process memory in MiB", "The resident memory of the media process at the end of a measurement."},
+	{"calls", "nodes_cores", "", "The CPU time of the nodes without the media process, in cores."},
+	{"calls", "participants_cores", "", "The CPU time of the synthetic participants, in cores. It is not a cost of the server."},
+	{"calls", "received_share", "", "The packets that arrived in the worst stream between two participants, as a share of those that were due."},
+	{"calls", "call_cores", "", "The server's whole cost of the call: the CPU time of the media process, plus the increase in that of the nodes."},
+	{"calls", "p99_ratio", "", "The p99 of delivery with a call, divided by that without one in the same round."},
+	{"calls", "p99_*_ms", "", "The p99 of delivery, with or without a call."},
+	{"calls", "control_ratio", "", "The highest p99 without a call, divided by the lowest. It shows the machine's noise."},
+
 	{"audience", "join", "", "The time to join the channel, while all commenters do so at once."},
 	{"audience", "delivery_steady", "", "The time until a comment reaches a member, while the commenters pause between comments."},
 	{"audience", "comment_*", "", "The time until a comment in the channel is acknowledged, during the named phase."},

@@ -96,7 +96,7 @@ chatbench report turns those lines into a page. --text prints readable output in
 		a.syncCommand(), a.searchCommand(), a.historyCommand(), a.maintenanceCommand(),
 		a.stormCommand(), a.clientsCommand(), a.presenceCommand(), a.growCommand(),
 		a.changesCommand(), a.importCommand(), a.mixedCommand(), a.everydayCommand(), a.audienceCommand(), a.regionsCommand(),
-		a.datasetCommand(), a.scaleCommand(), a.conformanceCommand(),
+		a.datasetCommand(), a.scaleCommand(), a.conformanceCommand(), a.callsCommand(),
 		a.filesCommand(), a.measureCommand(), a.reportCommand(), chaosCommand(a.stdout, a.stderr), a.planCommand(), a.calibrateCommand(), a.compareCommand(),
 	)
 	for _, cmd := range append(root.Commands(), root) {

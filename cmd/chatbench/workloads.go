@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/chatnode/chatnode/bench"
+	"github.com/chatnode/chatnode/bench/participants"
 )
 
 // workload makes cmd run w, with the flags that all workloads have.
@@ -352,11 +353,11 @@ until each disconnected client has received a message that was sent after the ki
 func (a *app) clientsCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:    bench.ClientsCommand,
-		Short:  "Run clients for storm or fanout, controlled through standard input and output",
+		Short:  "Run clients for storm, fanout or calls, controlled through standard input and output",
 		Hidden: true,
 		Args:   cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return bench.ServeClients(cmd.Context(), os.Stdin, os.Stdout)
+			return bench.ServeClients(cmd.Context(), os.Stdin, os.Stdout, participants.New())
 		},
 	}
 }
