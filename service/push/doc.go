@@ -14,7 +14,7 @@
 //	N3  A conversation produces one notification, however long a provider was unreachable. The notification is for the latest mention that no
 //	    earlier notification has covered. Without such a mention, it is for the latest reply in a thread that the user follows. Without such
 //	    a reply, it is for the latest message, if the user wants notifications for all messages. Messages older than [MaxAge] produce no
-//	    notification. A call that rings for the user comes before all of these, and is notified without delay.
+//	    notification. A call that rings for the user gets an additional notification without delay, which covers no message.
 //	N4  A failing provider is retried with backoff and does not delay notifications through other providers. A failing
 //	    subscription does not delay the other subscriptions of its provider.
 //	N5  Notifications for a channel's audience (bulk) do not delay the others (urgent), except that they keep a fifth of the rate limit.

@@ -60,18 +60,18 @@ func presentOf(e chat.Entry, notes []chat.Note) *present {
 	return &present{e, notes[at].Edit}
 }
 
-// messages returns the messages that a conversation's notification could show, most important first: a ringing call, the latest mention,
-// the latest reply in a thread that the user follows, and, if the user wants all messages, the latest message. All are unread and not covered
-// by an earlier notification.
+// messages returns the messages that a conversation's notification could show, most important first: the latest mention, the latest reply
+// in a thread that the user follows, and, if the user wants all messages, the latest message. All are unread and not covered by an earlier
+// notification.
 func (w *Worker) messages(ctx context.Context, u chat.UserID, n *news) (all []message, err error) {
+	if n.ring != 0 {
+		return w.ringMessage(ctx, u, n)
+	}
 	var places []chat.Seq
 	if n.Mentions > 0 {
 		if places, err = w.mention(ctx, u, &n.FeedRow); err != nil {
 			return nil, err
 		}
-	}
-	if n.choice == chat.NotifyAll && ringTime(n.Call, u, w.deps.Clock.Now()) > 0 {
-		places = slices.Insert(places, 0, n.Call.ID)
 	}
 	if n.Answer != 0 && (n.Threads > 0 || n.choice != chat.NotifyAll) && !slices.Contains(places, n.Answer) {
 		places = append(places, n.Answer)
@@ -196,9 +196,6 @@ func (w *Worker) newMessage(ctx context.Context, u chat.UserID, r *reads.FeedRow
 	n := Notice{User: u, Conv: r.Conv, Seq: e.Seq, Title: w.senderName(ctx, u, r, e.Sender), TimeMS: e.TimeMS, Unread: r.Unread() + uint64(r.Threads)}
 	if e.ThreadOnly {
 		n.Thread = e.Thread()
-	}
-	if left := ringTime(r.Call, u, w.deps.Clock.Now()); left > 0 && r.Call.ID == e.Seq {
-		n.RingUntilMS, n.Lifetime = r.Call.RingUntilMS, left
 	}
 	if title := w.conversationTitle(ctx, u, r, e.Sender); title != "" {
 		n.Title, n.From = title, n.Title

@@ -99,9 +99,13 @@ func (w *Worker) notify(ctx context.Context, t *task) time.Duration {
 	}
 	listed, told, missing := choose(&all, t.user, &s)
 	s.targets = slices.DeleteFunc(s.targets, func(t target) bool { return slices.Contains(active, t.device) })
+	listed, held := withRings(listed, t.user, w.deps.Clock.Now())
 	again, err := w.send(ctx, t, s.targets, listed, s.badge(&all))
+	if held > 0 {
+		again = sooner(again, sooner(held, s.later))
+	}
 	for i := range listed {
-		if !listed[i].waits {
+		if !listed[i].waits && listed[i].ring == 0 {
 			told = append(told, user.News{User: t.user, Conv: listed[i].Conv, No: listed[i].MsgNo})
 		}
 	}

@@ -57,7 +57,7 @@ func (w *Worker) watch(ctx context.Context, t *task, to *target, n *Notice) {
 		}
 		s.mu.Lock()
 		if len(s.shown) < user.DueMax {
-			s.shown[sent{to.device, n.Conv}] = shown{n.Seq, n.Title, n.TimeMS, n.Thread != 0, w.lane(t.bulk)}
+			s.shown[sent{device: to.device, conv: n.Conv}] = shown{n.Seq, n.Title, n.TimeMS, n.Thread != 0, w.lane(t.bulk)}
 		}
 		again = s.ended // tracking for the user has just stopped, so start it again
 		s.mu.Unlock()

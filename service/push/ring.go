@@ -12,8 +12,12 @@ import (
 	"github.com/chatnode/chatnode/fsm/user"
 )
 
-// A ringing call is notified like any other message, so mutes, blocks and do not disturb apply to it. It differs in two ways: the user gets
-// no time to read it first, and the push service discards the notification when the ringing stops.
+// A call that rings for a user gets an additional notification, its ring, to which mutes, blocks and do not disturb apply as to any other. The
+// user gets no time to read the call's message first, and the push service discards the ring at the ringing deadline. A ring may thus never
+// arrive, so it covers no message: the conversation stays pending until its ordinary notification has been sent.
+
+// outcomeWait is how long after the ringing deadline the call's message has become "Missed call".
+const outcomeWait = 2 * time.Second
 
 // ringTime returns how much longer a call rings for a user, or 0 if it does not. The call may be nil.
 func ringTime(call *chat.Call, u chat.UserID, now time.Time) time.Duration {
@@ -24,6 +28,40 @@ func ringTime(call *chat.Call, u chat.UserID, now time.Time) time.Duration {
 		return 0
 	}
 	return max(time.UnixMilli(call.RingUntilMS).Sub(now), 0)
+}
+
+// withRings puts a ring for each ringing call before the conversations. If the call is the last entry of its conversation, the ordinary
+// notification would only repeat the ring, so it waits for the outcome. The result `held` is the shortest of those waits, or 0.
+func withRings(listed []news, u chat.UserID, now time.Time) (_ []news, held time.Duration) {
+	var rings []news
+	for i := range listed {
+		n := &listed[i]
+		left := ringTime(n.Call, u, now)
+		if left == 0 || n.choice != chat.NotifyAll {
+			continue
+		}
+		rings = append(rings, news{FeedRow: n.FeedRow, told: n.told, choice: n.choice, ring: n.Call.ID})
+		if n.Head == n.Call.ID {
+			n.over, n.waits = true, true // this run neither sends it nor marks it as notified
+			held = sooner(held, left+outcomeWait)
+		}
+	}
+	return append(rings, listed...), held
+}
+
+// ringMessage is [Worker.messages] for a ring. There is none if the call's message has been read or deleted, or its sender is blocked.
+func (w *Worker) ringMessage(ctx context.Context, u chat.UserID, n *news) ([]message, error) {
+	e, err := w.newest(ctx, u, n, n.ring, true)
+	if err != nil || e == nil {
+		return nil, err
+	}
+	left := ringTime(n.Call, u, w.deps.Clock.Now())
+	if e.Seq != n.ring || e.TimeMS < n.MutedUntilMS || left == 0 {
+		return nil, nil
+	}
+	m := w.newMessage(ctx, u, &n.FeedRow, e)
+	m.RingUntilMS, m.Lifetime = n.Call.RingUntilMS, left
+	return []message{m}, nil
 }
 
 // newCall returns the conversation's call if it began after the entry `seen`, and otherwise nil.

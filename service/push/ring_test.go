@@ -59,11 +59,59 @@ func TestRingingCallIsNotifiedAtOnce(t *testing.T) {
 			t.Errorf("the call's notice lives for %v, want the rest of %v", got, chat.CallRingTime)
 		}
 		w.wait(time.Minute)
-		w.heard(map[string][]chat.Seq{"bob cake": {2}, "bob tea": {4}})
+		w.heard(map[string][]chat.Seq{"bob cake": {2}, "bob tea": {2}}) // the ring has not covered the mention
 		if sent.of["tea"] != 0 || sent.of["cake"] != 0 {
 			t.Errorf("the notices of messages have the lifetimes %v, want the default", sent.of)
 		}
 	})
+}
+
+// Bob's phone may be offline and lose the ring. What the ring came before, or the call itself, must follow with the usual lifetime.
+func TestRingIsFollowedByALastingNotification(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		before func(w *testCluster)
+		during func(w *testCluster)
+		want   chat.Seq
+	}{
+		"the missed call": {before: func(w *testCluster) { w.say("tea", "ann") }, want: 3},
+		"an earlier mention": {want: 2, before: func(w *testCluster) {
+			w.must("tea", conv.Append{Conv: "tea", Sender: "ann", Device: "phone", ClientID: w.id(), Text: "hello", Mentions: []chat.UserID{"bob"}})
+		}},
+		"after a restart": {want: 3, before: func(w *testCluster) { w.say("tea", "ann") }, during: func(w *testCluster) {
+			w.stop()
+			w.wait(chat.CallRingTime)
+			w.start()
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				w := newTestCluster(t)
+				sent := lifetimes{w, map[chat.ConvID]time.Duration{}}
+				w.stop()
+				w.change = func(d *Deps) { d.Sender = sent }
+				w.start()
+				w.create("tea", "ann", "bob")
+				w.subscribe("bob", "phone")
+				w.wait(2 * time.Minute)
+				c.before(w)
+				w.call("tea", "ann")
+				w.wait(10 * time.Second)
+				w.heard(map[string][]chat.Seq{"bob tea": {3}})
+				if sent.of["tea"] == 0 {
+					t.Error("the first notice is no ring")
+				}
+				if c.during != nil {
+					c.during(w)
+				}
+				w.wait(5 * time.Minute)
+				w.heard(map[string][]chat.Seq{"bob tea": {c.want}})
+				if sent.of["tea"] != 0 {
+					t.Errorf("the second notice lives for %v, want the default", sent.of["tea"])
+				}
+			})
+		})
+	}
 }
 
 func TestRingingRespectsMutesBlocksAndDoNotDisturb(t *testing.T) {
@@ -87,6 +135,6 @@ func TestRingingRespectsMutesBlocksAndDoNotDisturb(t *testing.T) {
 		w.wait(time.Second)
 		w.heard(map[string][]chat.Seq{"bob tea": {2}})
 		w.wait(2 * time.Minute)
-		w.heard(map[string][]chat.Seq{})
+		w.heard(map[string][]chat.Seq{"bob tea": {2}}) // the missed call
 	})
 }

@@ -18,10 +18,13 @@ type news struct {
 	reads.FeedRow
 	told     chat.MsgNo  // all subscriptions have been notified up to this message
 	choice   chat.Notify // all messages, or mentions only
+	ring     chat.Seq    // the ID of a call, if this is only its ring; see [withRings]
 	messages []message   // loaded on demand
 	over     bool        // nothing is left to notify about
 	waits    bool        // at least one subscription must be retried
 }
+
+func (n *news) sentTo(to *target) sent { return sent{to.device, n.Conv, n.ring} }
 
 // late holds the retry state of a subscription whose notifications are delayed.
 type late struct {
@@ -42,7 +45,7 @@ func (t *task) lateOf(to *target) late {
 
 // wants reports whether a subscription still has to be notified about a conversation.
 func (t *task) wants(to *target, n *news, clock *clustertime.Clock) bool {
-	return !n.over && n.TimeMS >= to.sinceMS(clock) && t.sent[sent{to.device, n.Conv}] < n.MsgNo
+	return !n.over && n.TimeMS >= to.sinceMS(clock) && t.sent[n.sentTo(to)] < n.MsgNo
 }
 
 // send notifies all of a user's subscriptions concurrently, so that none waits for another. Each subscription gets its notifications in
@@ -73,7 +76,7 @@ func (w *Worker) send(ctx context.Context, t *task, targets []target, all []news
 			if t.sent == nil {
 				t.sent = make(map[sent]chat.MsgNo)
 			}
-			t.sent[sent{to.device, n.Conv}] = n.MsgNo
+			t.sent[n.sentTo(to)] = n.MsgNo
 		}
 		switch last[i].Result {
 		case Gone:
@@ -111,12 +114,12 @@ func (w *Worker) sendTo(ctx context.Context, t *task, to *target, all []news) (t
 	for i := range all {
 		n := &all[i]
 		at := slices.IndexFunc(n.messages, func(m message) bool {
-			return m.TimeMS >= to.sinceMS(w.deps.Clock) && m.no > t.sent[sent{to.device, n.Conv}]
+			return m.TimeMS >= to.sinceMS(w.deps.Clock) && m.no > t.sent[n.sentTo(to)]
 		})
 		if at < 0 {
 			continue
 		}
-		w.replace(t.user, sent{to.device, n.Conv})
+		w.replace(t.user, sent{device: to.device, conv: n.Conv})
 		failed := t.lateOf(to).failures > 0
 		o = w.sendOne(ctx, w.lane(t.bulk), to, n.messages[at].localized(to.Locale), failed)
 		if o.Result == Later && t.lateOf(to).failures+1 == failuresMax {

@@ -101,6 +101,7 @@ type task struct {
 type sent struct {
 	device chat.DeviceID
 	conv   chat.ConvID
+	ring   chat.Seq // as in [news]
 }
 
 func newWorker(cfg Config, deps Deps, m *medium, concurrency int) *Worker {

@@ -66,9 +66,16 @@ func lifetime(n *push.Notice) time.Duration { return cmp.Or(n.Lifetime, 24*time.
 func lifetimeSeconds(n *push.Notice) string { return fmt.Sprint(int64(lifetime(n).Seconds())) }
 
 // collapseID returns the ID that makes a conversation's new notification replace its previous one.
-func collapseID(n *push.Notice) string {
-	sum := sha256.Sum256([]byte(string(n.User) + " " + n.Tag()))
-	return hex.EncodeToString(sum[:topicBytes])
+func collapseID(n *push.Notice) string { return hex.EncodeToString(topicOf(n)) }
+
+// topicOf identifies the notifications that replace each other in a push service. A ring expires soon, so it must not replace a message.
+func topicOf(n *push.Notice) []byte {
+	name := string(n.User) + " " + n.Tag()
+	if n.RingUntilMS != 0 {
+		name += " ring"
+	}
+	sum := sha256.Sum256([]byte(name))
+	return sum[:topicBytes]
 }
 
 // fcmMessage returns a message for both Android and iOS, because an FCM token may belong to either. It has no collapse_key, because FCM

@@ -100,3 +100,12 @@ func TestWorkingAppDoesNotDeleteTheSubscriptionsOfAnother(t *testing.T) {
 	s.Fail(nil)
 	send("seller", push.Accepted) // the server would reject a second provider token
 }
+
+func TestRingReplacesNoMessage(t *testing.T) {
+	message, missed := push.Notice{User: "amy", Conv: "tea", Seq: 16}, push.Notice{User: "amy", Conv: "tea", Seq: 17}
+	ring := missed
+	ring.RingUntilMS = 1760000045123
+	if collapseID(&ring) == collapseID(&message) || collapseID(&missed) != collapseID(&message) {
+		t.Errorf("a message has the ID %s, a ring %s, and the missed call %s", collapseID(&message), collapseID(&ring), collapseID(&missed))
+	}
+}

@@ -2,7 +2,6 @@ package provider
 
 import (
 	"context"
-	"crypto/sha256"
 	"encoding/base64"
 	"errors"
 	"net/http"
@@ -64,10 +63,9 @@ func (w *Web) Send(ctx context.Context, t *push.Target, n *push.Notice) push.Out
 	if err != nil {
 		return failed(err)
 	}
-	topic := sha256.Sum256([]byte(string(n.User) + " " + n.Tag()))
 	o := post(ctx, w.Client, t.Endpoint, http.Header{
 		"Authorization": {authorization}, "Content-Encoding": {"aes128gcm"}, "Content-Type": {"application/octet-stream"},
-		"Topic": {base64.RawURLEncoding.EncodeToString(topic[:topicBytes])}, "Ttl": {lifetimeSeconds(n)}, "Urgency": {"high"},
+		"Topic": {base64.RawURLEncoding.EncodeToString(topicOf(n))}, "Ttl": {lifetimeSeconds(n)}, "Urgency": {"high"},
 	}, body)
 	switch {
 	case o.response == nil:
