@@ -102,7 +102,7 @@ var rows = []row{
 	{path: "shard/placement", rank: 40},
 	{path: "shard/mover", rank: 30},
 	{path: "service/backup", rank: 40},
-	{path: "service/calls/sfu", rank: 40, only: []string{"service/calls/media", "internal/backoff", "internal/mono"}},
+	{path: "service/calls/sfu", rank: 40, only: []string{"service/calls/media", "internal/backoff", "internal/memlimit", "internal/mono"}},
 	{path: "web", rank: 40},
 	{path: "service/linkpreview", rank: 41},
 	{path: "service/beforesend", rank: 41},

@@ -34,7 +34,7 @@ func CheckAdvertise(address string) error {
 }
 
 func newAdvertiser(address string) (*advertiser, error) {
-	invalid := fmt.Errorf("%q is not an address that browsers can call: use HOST or HOST:PORT, such as chat.example.com:7402", address)
+	invalid := fmt.Errorf("%q is not an address that browsers can call: use HOST or HOST:PORT, such as chat.example.com:7600", address)
 	a := &advertiser{host: strings.Trim(address, "[]")}
 	if host, port, err := net.SplitHostPort(address); err == nil {
 		number, err := strconv.ParseUint(port, 10, 16)

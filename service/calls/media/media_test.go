@@ -13,14 +13,14 @@ import (
 
 func TestAdvertisedAddresses(t *testing.T) {
 	for _, c := range []struct{ advertise, local, want string }{
-		{"", "127.0.0.2:7402", "127.0.0.2:7402"},
-		{"", "[::]:7402", "127.0.0.1:7402"},
-		{":443", "127.0.0.2:7402", "127.0.0.2:443"},
-		{"192.0.2.1", "[::]:7402", "192.0.2.1:7402"},
-		{"192.0.2.1:3478", "[::]:7402", "192.0.2.1:3478"},
-		{"2001:db8::1", "[::]:7402", "[2001:db8::1]:7402"},
-		{"[2001:db8::1]:3478", "[::]:7402", "[2001:db8::1]:3478"},
-		{"localhost:3478", "[::]:7402", "127.0.0.1:3478"},
+		{"", "127.0.0.2:7600", "127.0.0.2:7600"},
+		{"", "[::]:7600", "127.0.0.1:7600"},
+		{":443", "127.0.0.2:7600", "127.0.0.2:443"},
+		{"192.0.2.1", "[::]:7600", "192.0.2.1:7600"},
+		{"192.0.2.1:3478", "[::]:7600", "192.0.2.1:3478"},
+		{"2001:db8::1", "[::]:7600", "[2001:db8::1]:7600"},
+		{"[2001:db8::1]:3478", "[::]:7600", "[2001:db8::1]:3478"},
+		{"localhost:3478", "[::]:7600", "127.0.0.1:3478"},
 	} {
 		a, err := newAdvertiser(c.advertise)
 		if err != nil {
@@ -34,9 +34,17 @@ func TestAdvertisedAddresses(t *testing.T) {
 }
 
 func TestInvalidAdvertisedAddresses(t *testing.T) {
-	for _, address := range []string{"0.0.0.0:7402", "::", "example.com:0", "example.com:70000", "https://example.com", "example.com/calls", "a, b"} {
+	for _, address := range []string{"0.0.0.0:7600", "::", "example.com:0", "example.com:70000", "https://example.com", "example.com/calls", "a, b"} {
 		if err := CheckAdvertise(address); err == nil || !strings.Contains(err.Error(), address) {
 			t.Errorf("%q: got %v", address, err)
+		}
+	}
+}
+
+func TestPeerLimitFollowsTheMemory(t *testing.T) {
+	for memory, want := range map[int64]int{0: PeersMax, 256 << 20: Seats, 1 << 30: 32, 3 << 30: 96, 64 << 30: PeersMax} {
+		if got := PeerLimit(memory); got != want {
+			t.Errorf("%d MiB allow %d peers, want %d", memory>>20, got, want)
 		}
 	}
 }

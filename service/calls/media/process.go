@@ -17,8 +17,8 @@ import (
 var (
 	// ErrBadOffer means that repeating the offer cannot help.
 	ErrBadOffer = errors.New("invalid offer")
-	// ErrFull means that the process has [PeersMax] peers.
-	ErrFull = fmt.Errorf("this server has reached its limit of %d participants in calls; try again later", PeersMax)
+	// ErrFull means that the process has reached its [PeerLimit].
+	ErrFull = errors.New("the media process is full")
 	// ErrUnavailable means that another offer may succeed.
 	ErrUnavailable = errors.New("the media process is unavailable")
 )

@@ -14,7 +14,7 @@ const (
 	Command = "media-process"
 	// Seats is the number of seats in a call, for each of which an offer has an audio and a video section.
 	Seats = 12
-	// PeersMax limits the peers of one process, in all of its calls.
+	// PeersMax is the highest [PeerLimit].
 	PeersMax = 240
 	// OfferBytesMax limits the size of an offer.
 	OfferBytesMax = 256 << 10

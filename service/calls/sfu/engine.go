@@ -12,8 +12,9 @@ import (
 const (
 	mimeTypeRED = "audio/red"
 
-	// historyPackets is how many packets of a stream can be retransmitted: more than a second of a screen at its highest rate.
-	historyPackets = 512
+	// historyPackets is how many packets of a stream can be retransmitted: more than a second at the highest rate that the SDK sends. Each
+	// takes about 2 KB in every video slot of every peer, so [media.PeerLimit] depends on it.
+	historyPackets = 128
 	// nacksPerPacketMax limits how often a sender is asked for the same packet.
 	nacksPerPacketMax = 4
 )

@@ -1,6 +1,7 @@
 package sfu
 
 import (
+	"io"
 	"strconv"
 	"testing"
 	"testing/synctest"
@@ -14,7 +15,7 @@ import (
 // seatedPeers returns the peers of one call. They have no connection, so their queues fill unless the test empties them.
 func seatedPeers(t *testing.T, n int) []*peer {
 	t.Helper()
-	s := &server{calls: make(map[string]*call), peers: make(map[uint64]*peer)}
+	s := newServer(media.PeersMax, io.Discard)
 	var peers []*peer
 	for seat := range n {
 		p := newPeer(t.Context(), s, uint64(seat), seat)
@@ -90,14 +91,15 @@ func TestAnUnseatedPeerNeitherSendsNorReceives(t *testing.T) {
 }
 
 func TestAFullServerAcceptsOnlyReconnections(t *testing.T) {
-	s := &server{calls: make(map[string]*call), peers: make(map[uint64]*peer)}
+	const limit = 32
+	s := newServer(limit, io.Discard)
 	add := func(call string) bool { return s.add(newPeer(t.Context(), s, uint64(len(s.peers)), 0), call) }
-	for i := range media.PeersMax {
+	for i := range limit {
 		if !add(strconv.Itoa(i)) {
 			t.Fatalf("peer %d was rejected", i)
 		}
 	}
-	if add("another") || len(s.calls) != media.PeersMax {
+	if add("another") || len(s.calls) != limit {
 		t.Error("a further call was accepted")
 	}
 	for i := range closingPeersMax + 1 {

@@ -25,6 +25,7 @@ const (
 	tcpConnectionsMax   = 8 * media.PeersMax // a browser may open one from each of its addresses
 	tcpHandshakeTimeout = 5 * time.Second
 	freePortAttemptsMax = 10
+	replayWindowPackets = 512 // how late a packet may arrive before SRTP discards it
 
 	// A silent peer is first reported as disconnected, and then closed.
 	disconnectedAfter = 5 * time.Second
@@ -45,7 +46,7 @@ type port struct {
 func openPort(address string) (*port, error) {
 	udp, tcp, err := listen(address)
 	if err != nil {
-		advice := "set calls.listen to an address of this machine, such as 0.0.0.0:7402"
+		advice := "set calls.listen to an address of this machine, such as 0.0.0.0:7600"
 		if errors.Is(err, syscall.EADDRINUSE) {
 			advice = "stop the program that uses the port, or set calls.listen to another port"
 		}
@@ -108,7 +109,7 @@ func (p *port) configure(s *webrtc.SettingEngine) {
 
 	s.SetDTLSRetransmissionInterval(handshakeRetry)
 	s.SetDTLSInsecureSkipHelloVerify(true) // saves a round trip, and ICE has already verified the address
-	s.SetSRTPReplayProtectionWindow(historyPackets)
+	s.SetSRTPReplayProtectionWindow(replayWindowPackets)
 	s.SetSCTPRTOMax(time.Second) // a longer backoff would look like a dead server to the client
 	s.SetSCTPMaxMessageSize(controlBytesMax)
 	s.SetSCTPMaxReceiveBufferSize(controlBufferBytes)

@@ -5,6 +5,7 @@ package sfu
 import (
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"os"
 	"runtime"
@@ -57,6 +58,20 @@ func TestTheChildHasNoEnvironment(t *testing.T) {
 	environment, err := os.ReadFile(fmt.Sprintf("/proc/%d/environ", start(t).Stats().PID))
 	if err != nil || len(environment) > 0 {
 		t.Errorf("the child's environment has %d bytes: %v", len(environment), err)
+	}
+}
+
+// The input ends while a request waits for a lock that is never released, and another one waits behind it.
+func TestAHungChildExitsWhenItsInputEnds(t *testing.T) {
+	t.Parallel()
+	s := newServer(media.PeersMax, io.Discard)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	result := make(chan error, 1)
+	go func() { result <- s.serve("127.0.0.1:0", strings.NewReader("{\"peer\":1}\n{\"peer\":2}\n")) }()
+	wait.True(t, "the server returns", func() bool { return len(result) > 0 })
+	if err := <-result; !errors.Is(err, errHung) {
+		t.Errorf("got %v, want %v", err, errHung)
 	}
 }
 

@@ -9,15 +9,27 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
+	"github.com/chatnode/chatnode/internal/memlimit"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/service/calls/media"
 )
 
+const (
+	// exitWait limits the closing of connections. If the parent has died, nobody kills a hung process, and it would keep the port.
+	exitWait = 750 * time.Millisecond
+	// queuedRequestsMax lets the process see the end of its input while a request hangs.
+	queuedRequestsMax = 64
+)
+
+var errHung = errors.New("the media process did not close its connections in time")
+
 // server holds the calls of this process.
 type server struct {
-	port    *port
-	workers sync.WaitGroup
+	port      *port
+	peerLimit int
+	workers   sync.WaitGroup
 
 	sentPackets, sentBytes, droppedPackets atomic.Uint64 // since the last report
 
@@ -29,9 +41,18 @@ type server struct {
 	peers map[uint64]*peer // includes those that are closing, which still use memory
 }
 
-// Serve listens for media on a UDP and TCP port, and executes the requests of [media.Process] until they end.
+// Serve listens for media on a UDP and TCP port, and executes the requests of [media.Process] until they end. It needs a process of its own,
+// which must exit when Serve returns.
 func Serve(listen string, requests io.Reader, events io.Writer) error {
-	s := &server{events: json.NewEncoder(events), calls: make(map[string]*call), peers: make(map[uint64]*peer)}
+	limitMemory(memlimit.Bytes())
+	return newServer(media.PeerLimit(memlimit.Bytes()), events).serve(listen, requests)
+}
+
+func newServer(peerLimit int, events io.Writer) *server {
+	return &server{peerLimit: peerLimit, events: json.NewEncoder(events), calls: make(map[string]*call), peers: make(map[uint64]*peer)}
+}
+
+func (s *server) serve(listen string, requests io.Reader) error {
 	var err error
 	if s.port, err = openPort(listen); err != nil {
 		s.emit(media.Event{Kind: media.ListenFailed, Text: err.Error()})
@@ -45,16 +66,35 @@ func Serve(listen string, requests io.Reader, events io.Writer) error {
 			s.emit(media.Event{Kind: media.Report, Usage: s.usage()})
 		}
 	})
-	readErr := media.ReadLines(requests, func(request media.Request) {
-		if request.Offer != nil {
-			s.connect(ctx, request.Peer, request.Offer)
-		} else {
-			s.disconnect(request.Peer)
+	queue := make(chan media.Request, queuedRequestsMax)
+	s.workers.Go(func() {
+		for request := range queue {
+			if request.Offer != nil {
+				s.connect(ctx, request.Peer, request.Offer)
+			} else {
+				s.disconnect(request.Peer)
+			}
 		}
 	})
+	readErr := media.ReadLines(requests, func(request media.Request) { queue <- request })
+	close(queue)
 	stop()
-	s.workers.Wait()
-	return errors.Join(readErr, s.port.close())
+	return errors.Join(readErr, s.close())
+}
+
+// close waits for the workers, and closes the port. After [exitWait], it leaves both to the exit of the process.
+func (s *server) close() error {
+	closed := make(chan error, 1)
+	go func() {
+		s.workers.Wait()
+		closed <- s.port.close()
+	}()
+	select {
+	case err := <-closed:
+		return err
+	case <-time.After(exitWait):
+		return errHung
+	}
 }
 
 func (s *server) emit(event media.Event) {
@@ -107,7 +147,7 @@ func (s *server) add(p *peer, name string) bool {
 	if c == nil {
 		c = &call{}
 	}
-	limit := media.PeersMax
+	limit := s.peerLimit
 	if c.isTaken(p.seat) {
 		limit += closingPeersMax
 	}

@@ -17,7 +17,7 @@ func mediaCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     media.Command,
 		Short:   "Forward the media of calls for the server that starts it",
-		Example: "  chatnode " + media.Command + " --listen 0.0.0.0:7402",
+		Example: "  chatnode " + media.Command + " --listen 0.0.0.0:7600",
 		Hidden:  true,
 		Args:    cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {

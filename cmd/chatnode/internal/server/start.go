@@ -142,7 +142,7 @@ func (a *app) serve(ctx context.Context, cfg node.Config, loaded config.Loaded, 
 	for _, w := range loaded.Warnings {
 		log.Warn("a configuration setting was ignored", "reason", w)
 	}
-	applyMemory(log, cfg.Memory, loaded)
+	applyMemory(log, cfg.Memory, cfg.Calls, loaded)
 	var running atomic.Pointer[service]
 	ctx, stop := a.onHangup(ctx, func() {
 		if s := running.Load(); s != nil { // a service that is still starting is about to read the files anyway
