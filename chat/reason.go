@@ -126,6 +126,9 @@ const (
 	ReasonCallAnsweredElsewhere Reason = "call_answered_elsewhere" // the user is in the call on another device
 	ReasonCallSeatLost          Reason = "call_seat_lost"          // the call continues, but the device no longer has its seat
 	ReasonCallsDisabled         Reason = "calls_disabled"          // the operator has not enabled calls
+	ReasonCallServerFull        Reason = "call_server_full"        // the call's host has reached its limit of Args.Limit participants
+	ReasonCallMediaFailed       Reason = "call_media_failed"       // the server cannot forward media
+	ReasonTooManyCalls          Reason = "too_many_calls"          // the user is already in Args.Limit calls on the call's host
 )
 
 // Reasons that concern files and search.

@@ -11,7 +11,7 @@ import (
 
 // Config holds the operator's settings. The zero value turns calls off.
 type Config struct {
-	Listen    string `json:"listen" help:"address to listen on for the media of calls, over both UDP and TCP, such as 0.0.0.0:7402 (default: calls are off)"`
+	Listen    string `json:"listen" help:"address to listen on for the media of calls, over both UDP and TCP, such as 0.0.0.0:7600 (default: calls are off)"`
 	Advertise string `json:"advertise" help:"HOST or HOST:PORT at which browsers reach that port, such as a public address (default: the listen address)"`
 }
 
@@ -22,12 +22,12 @@ func (c Config) Enabled() bool { return c.Listen != "" }
 func (c Config) Validate() error {
 	if !c.Enabled() {
 		if c.Advertise != "" {
-			return errors.New("calls.advertise: has no effect, because calls are off: also set calls.listen, such as 0.0.0.0:7402")
+			return errors.New("calls.advertise: has no effect, because calls are off: also set calls.listen, such as 0.0.0.0:7600")
 		}
 		return nil
 	}
 	if _, err := c.port(); err != nil {
-		return fmt.Errorf("calls.listen: %q must have the form HOST:PORT, such as 0.0.0.0:7402", c.Listen)
+		return fmt.Errorf("calls.listen: %q must have the form HOST:PORT, such as 0.0.0.0:7600", c.Listen)
 	}
 	if err := media.CheckAdvertise(c.Advertise); err != nil {
 		return fmt.Errorf("calls.advertise: %w", err)

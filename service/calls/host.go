@@ -14,6 +14,8 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/internal/memlimit"
+	"github.com/chatnode/chatnode/internal/obs"
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/service/calls/media"
 )
@@ -32,6 +34,8 @@ type host struct {
 	running sync.WaitGroup
 
 	takeovers, unconnected atomic.Uint64
+	users                  userCalls
+	failures               obs.Rarely
 
 	process  atomic.Pointer[media.Process] // nil until first use
 	starting wake.Mutex                    // guards closed, and the start of the process
@@ -52,14 +56,24 @@ func errRetired() error {
 }
 
 // errMedia explains why the media process has not taken a connection. A full host keeps its calls, whose other participants are connected.
-func errMedia(cause error) error {
+func (h *host) errMedia(cause error) error {
 	switch {
 	case errors.Is(cause, media.ErrBadOffer):
 		return chat.E("call", chat.Invalid, "the sdp field is an "+cause.Error(), nil)
 	case errors.Is(cause, media.ErrFull):
-		return chat.E("call", chat.Unavailable, cause.Error(), nil)
+		limit := media.PeerLimit(memlimit.Bytes())
+		if held, ok := h.failures.Now(time.Now()); ok {
+			h.deps.Logger.Warn("rejected a participant of a call, because this server is full; add memory or servers", "limit", limit, "not_logged", held)
+		}
+		msg := fmt.Sprintf("this server has reached its limit of %d participants in calls; try again later", limit)
+		return chat.E("call", chat.Unavailable, msg, nil).WithReason(chat.ReasonCallServerFull).WithArgs(chat.Args{Limit: int64(limit)})
+	case !errors.Is(cause, context.Canceled): // otherwise the client has given up
+		if held, ok := h.failures.Now(time.Now()); ok { // the client's response omits the cause
+			h.deps.Logger.Warn("cannot connect a participant of a call; if this persists, check calls.listen and calls.advertise", "err", cause, "not_logged", held)
+		}
 	}
-	return chat.E("call", chat.Unavailable, "this server cannot forward media right now; try again", errors.Join(errNoHost, cause))
+	return chat.E("call", chat.Unavailable, "this server cannot forward media right now; try again", errors.Join(errNoHost, cause)).
+		WithReason(chat.ReasonCallMediaFailed)
 }
 
 // mediaProcess returns the media process, and starts it on first use.
@@ -89,17 +103,25 @@ func (h *host) readyProcess() (*media.Process, error) {
 	}
 	process, err := h.mediaProcess()
 	if err != nil {
-		return nil, errMedia(err)
+		return nil, h.errMedia(err)
 	}
 	return process, nil
 }
 
 // connect answers the offer of a seat's holder. The new connection replaces the seat's earlier one.
-func (h *host) connect(ctx context.Context, who *auth.Principal, call *rows.ActiveCall, seat int, sdp []byte) (Answer, error) {
+func (h *host) connect(ctx context.Context, who *auth.Principal, call *rows.ActiveCall, seat int, sdp []byte) (_ Answer, err error) {
 	process, err := h.readyProcess()
 	if err != nil {
 		return Answer{}, err
 	}
+	if err := h.users.acquire(who.User, call.Conv); err != nil {
+		return Answer{}, err
+	}
+	defer func() {
+		if err != nil { // otherwise the connection's goroutine releases it
+			h.users.release(who.User, call.Conv)
+		}
+	}()
 	c := &connection{user: who.User, seatID: call.Seats[seat].ID}
 	if c.access, err = openAccess(ctx, &h.deps, who, call.Conv); err != nil {
 		return Answer{}, err
@@ -107,7 +129,7 @@ func (h *host) connect(ctx context.Context, who *auth.Principal, call *rows.Acti
 	key := hosting{call.Conv, call.ID, call.Epoch}
 	if c.peer, err = process.Connect(ctx, key.name(), seat, string(sdp)); err != nil {
 		c.access.session.Close()
-		return Answer{}, errMedia(err)
+		return Answer{}, h.errMedia(err)
 	}
 	if !h.add(key, c) {
 		c.peer.Close()
@@ -132,6 +154,7 @@ func (h *host) add(key hosting, c *connection) bool {
 		if wasConnected := c.run(); !wasConnected {
 			h.unconnected.Add(1)
 		}
+		h.users.release(c.user, key.conv)
 		h.mu.Lock()
 		defer h.mu.Unlock()
 		h.calls[key] = slices.DeleteFunc(h.calls[key], func(other *connection) bool { return other == c })

@@ -40,6 +40,9 @@ func (s *Service) Offer(ctx context.Context, from *Caller, token string, offer O
 	if len(offer.SDP) > media.OfferBytesMax { // checked here too, because a host that cannot read a forwarded offer would lose the call
 		return Answer{}, chat.E("call", chat.TooLarge, fmt.Sprintf("the offer exceeds the limit of %d bytes", media.OfferBytesMax), nil)
 	}
+	if err := errRateLimited("offers", s.offers, s.offers.Take(string(from.Who.User))); err != nil {
+		return Answer{}, err
+	}
 	ctx, cancel := context.WithTimeout(ctx, requestWait)
 	defer cancel()
 	for range hostsTriedMax {
@@ -87,7 +90,8 @@ func (s *Service) becomeHost(ctx context.Context, call *rows.ActiveCall, failure
 	case s.host == nil && call.Epoch == 0:
 		return errDisabled()
 	case s.host == nil: // other servers have calls turned on, so the client should keep trying
-		return chat.E("call", chat.Unavailable, "the call has lost its host, and this server hosts no calls; try another server", failure)
+		return chat.E("call", chat.Unavailable, "the call has lost its host, and this server hosts no calls; try another server", failure).
+			WithReason(chat.ReasonCallMediaFailed)
 	}
 	if _, err := s.host.readyProcess(); err != nil {
 		return err

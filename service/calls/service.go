@@ -15,6 +15,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/late"
 	"github.com/chatnode/chatnode/internal/network"
 	"github.com/chatnode/chatnode/internal/obs"
+	"github.com/chatnode/chatnode/internal/ratelimit"
 	"github.com/chatnode/chatnode/service/calls/media"
 	"github.com/chatnode/chatnode/service/writes"
 	"github.com/chatnode/chatnode/shard/router"
@@ -45,12 +46,14 @@ type Service struct {
 	deps      Deps
 	host      *host // nil if this server has calls turned off
 	unreached obs.Rarely
+	offers    *ratelimit.Rate // by user
+	starts    *ratelimit.Rate // by user and conversation
 }
 
 // New returns a Service for a valid configuration. If calls are enabled on a fixed port, it starts the media process, so that a port that
 // is in use fails the server's start and not the first call. The caller must call [Service.Close].
 func New(cfg Config, deps Deps) (*Service, error) {
-	s := &Service{deps: deps}
+	s := &Service{deps: deps, offers: ratelimit.New(offersPerMinute, time.Minute, offersBurst), starts: ratelimit.New(startsPerHour, time.Hour, startsBurst)}
 	if !cfg.Enabled() {
 		return s, nil
 	}
@@ -95,9 +98,7 @@ func (s *Service) Join(ctx context.Context, from *Caller, req Join) (call *chat.
 	if err := s.deps.Sender.CheckCall(ctx, &from.Who, &cmd); err != nil {
 		return nil, 0, err
 	}
-	// With the request's key, a late copy neither takes a seat nor starts another call.
-	backend := writes.BackendFor(writes.WithKey(s.deps.Backend, late.Key{Caller: from.Who.User, ID: req.ID}), &from.Who)
-	if _, err := propose(ctx, backend, req.Conv, cmd); err != nil {
+	if err := s.proposeJoin(ctx, &from.Who, cmd); err != nil {
 		return nil, 0, err
 	}
 	row, err := router.Ask(ctx, s.deps.Backend, reads.CallQuery{Conv: req.Conv, User: from.Who.User})
@@ -111,6 +112,26 @@ func (s *Service) Join(ctx context.Context, from *Caller, req Join) (call *chat.
 		return nil, 0, errSeatLost()
 	}
 	return row.Shown(), seat, nil
+}
+
+// proposeJoin applies the rate limit for starting calls. Only a call that has started counts, so that retries during an outage use nothing up.
+func (s *Service) proposeJoin(ctx context.Context, who *auth.Principal, cmd conv.JoinCall) error {
+	key := string(cmd.User) + " " + string(cmd.Conv)
+	if cmd.Call == 0 {
+		if err := errRateLimited("calls started in this conversation", s.starts, s.starts.Wait(key)); err != nil {
+			return err
+		}
+	}
+	// The result is awaited even if the caller disconnects, who could otherwise ring without being counted.
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), requestWait)
+	defer cancel()
+	// With the request's key, a late copy neither takes a seat nor starts another call.
+	backend := writes.BackendFor(writes.WithKey(s.deps.Backend, late.Key{Caller: cmd.User, ID: cmd.ClientID}), who)
+	result, err := propose(ctx, backend, cmd.Conv, cmd)
+	if started := result.Ack.Seq != 0 && !result.Ack.Dup; started {
+		s.starts.Take(key)
+	}
+	return err
 }
 
 // Leave frees the user's seat, or declines the call if seatID is zero. It works on a server that has calls turned off too.

@@ -72,6 +72,37 @@ func TestCallsCountAsWrites(t *testing.T) {
 	t.Error("a guest has joined 200 times without reaching the rate limit")
 }
 
+// Tom redials after every hang-up. That limits neither his answers, nor his other conversations, nor other callers.
+func TestRedialingIsLimited(t *testing.T) {
+	t.Parallel()
+	w := newWorkspace(t)
+	w.joinCall("tom") // the next request joins this call, and so does not count
+	for range 10 {
+		call, seat := w.joinCall("tom")
+		w.expect(204, "", "tom", "POST", project+"/call/leave", `{"call":%d,"seat_id":%q}`, call, seat)
+	}
+	w.expect(429, "too many calls started", "tom", "POST", project+"/call", `{}`)
+	w.expect(200, "ring_until", "tom", "POST", "/v1/conversations/d~gil~tom/call", `{"to":"gil"}`)
+	call, _ := w.joinCall("gil")
+	w.expect(200, "", "tom", "POST", project+"/call", `{"call":%d}`, call)
+}
+
+func TestOffersAreLimited(t *testing.T) {
+	t.Parallel()
+	w := newWorkspace(t)
+	call, seat := w.joinCall("tom")
+	for offers := range 500 {
+		if status, _ := w.call("gil", "POST", project+"/call/offer", fmt.Sprintf(offerBody, call, seat)); status == 429 {
+			if offers < 30 {
+				t.Errorf("only %d offers were accepted", offers)
+			}
+			w.expect(400, "call_ended", "tom", "POST", project+"/call/offer", offerBody, call+1, seat)
+			return
+		}
+	}
+	t.Error("a guest has made 500 offers without reaching the rate limit")
+}
+
 func TestBeforeSendWebhookDecidesWhetherACallStarts(t *testing.T) {
 	t.Parallel()
 	w, use := newFilteredWorkspace(t)

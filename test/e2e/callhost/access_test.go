@@ -5,10 +5,12 @@ package callhost
 import (
 	"fmt"
 	"net/http"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/internal/testkit/wait"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
@@ -76,6 +78,39 @@ func TestMediaEndsWithAccess(t *testing.T) {
 		p.refused(server, p.media.Offer, tt.status, "")
 		p.media.Close()
 	}
+}
+
+// Olga is in the room's call and in three others. She can reconnect to those, but needs to leave one for a fifth.
+func TestOneUserCannotFillAServer(t *testing.T) {
+	t.Parallel()
+	server, register := startDev(t)
+	creator, second := register("olga"), register("paul")
+	creator.createRoom(server, "paul")
+	olga := creator.join(server)
+	seat := func(conv string) (offerURL, body string) {
+		p := &participant{user: creator}
+		p.must("POST", server+"/v1/conversations", fmt.Sprintf(`{"conv":%q,"kind":"group"}`, conv), nil)
+		p.must("POST", server+"/v1/conversations/"+conv+"/call", `{}`, p)
+		return server + "/v1/conversations/" + conv + "/call/offer", p.offerBody(olga.media.Offer)
+	}
+	for _, conv := range []string{"second", "third", "fourth"} {
+		url, body := seat(conv)
+		olga.must("POST", url, body, nil)
+	}
+	url, body := seat("fifth")
+	offerFifth := func() (int, string, error) { return olga.try("POST", url, client.NewID().String(), body) }
+	if status, text, err := offerFifth(); status != http.StatusConflict || !strings.Contains(text, string(chat.ReasonTooManyCalls)) {
+		t.Fatalf("the fifth call got %d %.300s (%v)", status, text, err)
+	}
+	olga.refused(server, "v=0", http.StatusBadRequest, "invalid offer") // must not stay counted
+	olga.connect(server)
+	talk(olga, second.join(server))
+
+	olga.must("POST", server+room+"/call/leave", fmt.Sprintf(`{"call":%d,"seat_id":%q}`, olga.Call.ID, olga.SeatID), nil)
+	wait.True(t, "there is room for the fifth call", func() bool {
+		status, _, _ := offerFifth()
+		return status == http.StatusOK
+	})
 }
 
 // The host's renewals keep the seats of connected participants, and only those.

@@ -54,13 +54,13 @@ func (u *user) try(method, url, key, body string) (status int, text string, err 
 	return res.StatusCode, string(b), err
 }
 
-// must repeats a request while it fails with a 5xx status, as a client does, and decodes the response unless `into` is nil.
+// must repeats a request while it fails with 429 or a 5xx status, as a client does, and decodes the response unless `into` is nil.
 func (u *user) must(method, url, body string, into any) {
 	u.t.Helper()
 	key := client.NewID().String()
 	wait.Until(u.t, method+" "+url, func() error {
 		status, text, err := u.try(method, url, key, body)
-		if err != nil || status >= 500 {
+		if err != nil || status >= 500 || status == http.StatusTooManyRequests {
 			return fmt.Errorf("%d %s: %w", status, text, err)
 		}
 		if status >= 300 {
