@@ -29,6 +29,6 @@ ENV PATH=/usr/bin CHATNODE_DATA_DIR=/data/node
 USER 65532:65532
 WORKDIR /data
 VOLUME /data
-EXPOSE 7400 7401 7402 7402/udp
+EXPOSE 7400 7401 7600 7600/udp
 ENTRYPOINT ["/usr/bin/chatnode"]
 CMD ["start"]

@@ -159,7 +159,7 @@ image() { # ARCH USR
 	umoci config --image "$layout:image" --no-history --created "$created" --os linux --architecture "$1" \
 		--config.user 65532:65532 --config.entrypoint /usr/bin/chatnode --config.cmd start --config.workingdir /data \
 		--config.env PATH=/usr/bin --config.env CHATNODE_DATA_DIR=/data/node --config.volume /data \
-		--config.exposedports 7400/tcp --config.exposedports 7401/tcp --config.exposedports 7402/tcp --config.exposedports 7402/udp \
+		--config.exposedports 7400/tcp --config.exposedports 7401/tcp --config.exposedports 7600/tcp --config.exposedports 7600/udp \
 		--config.label org.opencontainers.image.title=chatnode --config.label "org.opencontainers.image.version=$version" \
 		--config.label "org.opencontainers.image.revision=$commit"
 	skopeo --insecure-policy copy --quiet "oci:$layout:image" "docker-archive:$archive:chatnode:$version" # only skips the signature policy

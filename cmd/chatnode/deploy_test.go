@@ -87,6 +87,22 @@ func TestDeployedSettingsAreValid(t *testing.T) {
 	}
 }
 
+// A node that joins on the same machine takes the next free ports, so the media port that the files suggest must not be one of those.
+func TestMediaPortIsNoPortOfANode(t *testing.T) {
+	listen := regexp.MustCompile(`(?i)calls(?:_|:\s+\{?)listen\W+(?:value: ")?(0\.0\.0\.0:\d+)`)
+	for _, pattern := range []string{"compose/calls.yaml", "debian/chatnode.yaml", "kubernetes/calls/kustomization.yaml", "../docs/operations/calls.md"} {
+		for path, text := range deployed(t, pattern) {
+			m := listen.FindStringSubmatch(text)
+			if m == nil {
+				t.Fatalf("%s does not set calls.listen", path)
+			}
+			if _, _, taken := cli.NextPorts("0.0.0.0", func(client, peer string) bool { return client == m[1] || peer == m[1] }); taken {
+				t.Errorf("%s suggests %s, which a local cluster uses", path, m[1])
+			}
+		}
+	}
+}
+
 // The sandbox makes the file system read-only, but backups and the restore test, with its damage markers, write to the destination.
 func TestBackupUnitsMayWriteToTheDestination(t *testing.T) {
 	for path, unit := range deployed(t, "systemd/*.service") {

@@ -23,7 +23,7 @@ cluster:
 #proxies: [10.0.0.0/8]
 
 # Voice and video calls. Open this port to browsers for both UDP and TCP. Behind NAT, advertise the public address.
-#calls: {listen: "0.0.0.0:7402", advertise: "{host}.example.org"}
+#calls: {listen: "0.0.0.0:7600", advertise: "{host}.example.org"}
 
 # Email for password resets, invitations and notices of unread messages. Check it with `chatnode test-email ADDRESS`.
 #email:

@@ -15,6 +15,8 @@ patches:
             containers:
               - name: chatnode
                 env:
-                  - {name: CHATNODE_CALLS_LISTEN, value: "0.0.0.0:7402"}
+                  - {name: CHATNODE_CALLS_LISTEN, value: "0.0.0.0:7600"}
                   # Set your domain. {host} is the pod's name, and the result must resolve to the address of that pod's Service.
                   - {name: CHATNODE_CALLS_ADVERTISE, value: "{host}.calls.example.org"}
+                resources:
+                  limits: {memory: 3Gi} # a quarter of it is for media, which allows 96 participants

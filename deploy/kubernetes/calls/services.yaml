@@ -10,8 +10,8 @@ spec:
   publishNotReadyAddresses: true
   selector: {statefulset.kubernetes.io/pod-name: chatnode-0}
   ports:
-    - {name: media-udp, port: 7402, protocol: UDP}
-    - {name: media-tcp, port: 7402, protocol: TCP}
+    - {name: media-udp, port: 7600, protocol: UDP}
+    - {name: media-tcp, port: 7600, protocol: TCP}
 ---
 apiVersion: v1
 kind: Service
@@ -23,8 +23,8 @@ spec:
   publishNotReadyAddresses: true
   selector: {statefulset.kubernetes.io/pod-name: chatnode-1}
   ports:
-    - {name: media-udp, port: 7402, protocol: UDP}
-    - {name: media-tcp, port: 7402, protocol: TCP}
+    - {name: media-udp, port: 7600, protocol: UDP}
+    - {name: media-tcp, port: 7600, protocol: TCP}
 ---
 apiVersion: v1
 kind: Service
@@ -36,5 +36,5 @@ spec:
   publishNotReadyAddresses: true
   selector: {statefulset.kubernetes.io/pod-name: chatnode-2}
   ports:
-    - {name: media-udp, port: 7402, protocol: UDP}
-    - {name: media-tcp, port: 7402, protocol: TCP}
+    - {name: media-udp, port: 7600, protocol: UDP}
+    - {name: media-tcp, port: 7600, protocol: TCP}

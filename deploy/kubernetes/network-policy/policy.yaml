@@ -21,4 +21,4 @@ spec:
             matchLabels: {chatnode-client: "true"}
         #- ipBlock: {cidr: 10.0.0.0/16} # a load balancer, or an ingress controller on the host network
     # Browsers send the media of calls from anywhere. Nothing listens on this port without the component calls.
-    - ports: [{port: 7402, protocol: UDP}, {port: 7402, protocol: TCP}]
+    - ports: [{port: 7600, protocol: UDP}, {port: 7600, protocol: TCP}]
