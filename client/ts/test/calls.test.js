@@ -20,7 +20,8 @@ test("a call rings until its deadline for those who have not responded", () => {
 });
 
 test("a call does not ring where the user has asked for silence, or in a channel", () => {
-  const changes = [{ muted_until: 2001 }, { blocked: true }, { role: "none" }, { call: undefined }, { call: { ...call, ring_until: undefined } }];
+  const changes = [{ muted_until: 2001 }, { blocked: true }, { notify: "none" }, { role: "none" }, { call: undefined }];
+  changes.push({ call: { ...call, ring_until: undefined } });
   for (const change of changes) assert.ok(!ringsFor({ ...row, ...change }, "bob", 2000), JSON.stringify(change));
   assert.ok(ringsFor({ ...row, muted_until: 2000 }, "bob", 2000), "a mute that has expired");
   assert.ok(ringsFor({ ...row, notify: "mentions" }, "bob", 2000), "a call is meant for the user");

@@ -123,7 +123,8 @@ func modules(t *testing.T, dir string) map[string]string {
 // againstNodes runs the tests of the SDK, which ask a control server for tokens and kills.
 func againstNodes(t *testing.T, dir string) {
 	t.Helper()
-	c := clustertest.Start(t, clustertest.Config{Nodes: 3, Groups: 1, Args: []string{"--auth-registration", "open", "--private-allow", "yes"}})
+	args := []string{"--auth-registration", "open", "--private-allow", "yes", "--calls-listen", "127.0.0.1:0"}
+	c := clustertest.Start(t, clustertest.Config{Nodes: 3, Groups: 1, Args: args})
 	root, err := filepath.Abs("../../..")
 	if err != nil {
 		t.Fatal(err)

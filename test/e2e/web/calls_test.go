@@ -54,6 +54,7 @@ func TestCalls(t *testing.T) {
 		run  func(*testing.T, *clustertest.Cluster, *person, *person)
 	}
 	parts := []part{{"a denied microphone rings nobody, and a call is declined", declinesCall}, {"a video call", makesVideoCall}}
+	parts = append(parts, part{"a full server is explained, and a retry stays muted", retriesCall})
 	if require.IsExtended() {
 		parts = append(parts, part{"a call moves to another tab, and ends with it", movesCall}, part{"a channel's call fills up", fillsCall})
 	}
@@ -147,6 +148,47 @@ func makesVideoCall(t *testing.T, _ *clustertest.Cluster, ann, bob *person) {
 	if text := call[string](ann, "wholeText", ".log", ""); strings.Contains(text, "edited") {
 		t.Errorf("a call counts as edited: %s", text)
 	}
+}
+
+func retriesCall(_ *testing.T, _ *clustertest.Cluster, ann, bob *person) {
+	const (
+		full     = `calls.refuseOffers({ status: 503, code: "unavailable", reason: "call_server_full" })`
+		fullText = "The server has no room"
+		endedBy  = ".call[data-phase=ended] [role=alert]"
+	)
+	// The call ends while ann's offers still fail, as it does when her seat expires.
+	run[bool](ann, full)
+	call[bool](ann, "press", startCall, "")
+	call[string](ann, "says", callProblem, fullText)
+	call[bool](bob, "press", incomingButton, "Decline")
+	call[string](ann, "says", endedBy, fullText)
+	call[bool](ann, "press", callButton("Close"), "")
+
+	// Bob keeps the channel's call going while ann, who has turned everything off, loses her seat.
+	call[bool](ann, "press", ".conv", "Everybody")
+	call[bool](bob, "press", ".conv", "Everybody")
+	call[bool](ann, "press", startVideoCall, "")
+	call[bool](bob, "press", ".call-join", "Join")
+	call[bool](bob, "contains", connectedCall, "")
+	call[bool](ann, "press", callButton("Turn off camera"), "")
+	call[bool](ann, "press", callButton("Mute microphone"), "")
+	call[string](ann, "says", callProblem, fullText)
+	run[bool](ann, `calls.refuseOffers({ status: 409, code: "conflict", reason: "call_seat_lost" })`)
+	call[string](ann, "says", endedBy, fullText)
+	run[bool](ann, "calls.refuseOffers()")
+	call[bool](ann, "press", ".call button", "Try again")
+	call[bool](bob, "contains", ".muted[data-seat-of=ann]", "")
+	call[bool](ann, "contains", connectedCall, "")
+	call[bool](ann, "gone", callProblem)
+	run[bool](ann, `calls.captures("")`)
+
+	for _, p := range []*person{ann, bob} {
+		call[bool](p, "press", ".call-leave", "")
+		call[bool](p, "gone", ".call")
+	}
+	call[bool](ann, "gone", ".call-join")
+	call[bool](ann, "press", ".conv", "Roberto")
+	call[bool](bob, "showList")
 }
 
 func movesCall(_ *testing.T, c *clustertest.Cluster, ann, bob *person) {

@@ -7,6 +7,8 @@ export interface JoinOptions {
     call?: number;
     /** Turns the camera on. If that fails, the user joins without it. */
     video?: boolean;
+    /** Joins with the microphone muted. */
+    muted?: boolean;
     /** Moves the user's seat from another device to this one. Otherwise that case fails with the reason `call_answered_elsewhere`. */
     takeOver?: boolean;
     /** The devices to use. */

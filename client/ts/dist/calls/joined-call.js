@@ -31,6 +31,7 @@ export class JoinedCall {
     #stops = [];
     #phase = "preparing";
     #error;
+    #obstacle; // why the latest attempt to connect has failed, until one succeeds
     #snapshot;
     #seat;
     #audio;
@@ -44,6 +45,7 @@ export class JoinedCall {
         this.client = client;
         this.conv = conv;
         this.#devices = { ...options.devices };
+        this.#capture.muted = !!options.muted;
         const pageHidden = () => {
             if (this.#seat)
                 abandonSeat(client, conv, this.#seat);
@@ -121,7 +123,7 @@ export class JoinedCall {
             if (worked)
                 [lastMedia, failures] = [performance.now(), 0];
             if (performance.now() - lastMedia > outageMax)
-                throw this.#isUnreachable() ? unreachable() : localError("media_lost", "the connection was lost");
+                throw this.#cause() ?? localError("media_lost", "the connection was lost");
             if (!worked)
                 await pause(jitter(Math.min(failures++, 2)));
         }
@@ -138,11 +140,12 @@ export class JoinedCall {
             await connection.closed;
             const moved = this.#seat.call.epoch > answer.epoch;
             if (this.#phase === "connecting" && !moved)
-                this.#error = unreachable();
+                this.#noteObstacle(unreachable());
         }
         catch (error) {
             if (!(error instanceof ChatError && error.retry))
                 throw error;
+            this.#noteObstacle(error);
         }
         finally {
             connection.close();
@@ -154,8 +157,16 @@ export class JoinedCall {
         this.#changed();
         return worked;
     }
-    #isUnreachable() {
-        return this.#error?.reason === "media_unreachable";
+    #noteObstacle(error) {
+        const known = this.#obstacle;
+        // The same problem stays the same object, so that the user can dismiss it. A rate limit is only a result of the retries.
+        const repeated = known?.code === error.code && known.reason === error.reason;
+        if (!known || !(repeated || error.code === "rate_limited"))
+            this.#obstacle = error;
+    }
+    /** Returns why the call has no media. While it reconnects, an error without a reason says no more than that the connection is lost. */
+    #cause() {
+        return this.#phase === "connecting" || this.#obstacle?.reason ? this.#obstacle : undefined;
     }
     #takeStatus(status) {
         const before = this.#status;
@@ -163,8 +174,7 @@ export class JoinedCall {
             return;
         this.#status = status;
         this.#phase = "connected";
-        if (this.#isUnreachable())
-            this.#error = undefined;
+        this.#obstacle = undefined;
         const own = this.#seat.seat;
         const screenTaken = before?.screen === own && status.screen >= 0 && status.screen !== own;
         if (screenTaken)
@@ -221,11 +231,11 @@ export class JoinedCall {
         if (this.#hasEnded())
             return;
         const hadSeat = !!this.#seat;
-        // With a blocked port, the server frees the silent seat, and its reason would hide the cause.
-        if (error && this.#isUnreachable())
-            error = this.#error;
-        else if (over && hadSeat)
-            error = undefined;
+        // The server frees a seat that has no media, which may end the call. Neither may hide why there was none.
+        if (over && hadSeat)
+            error = this.#cause();
+        else if (error?.reason === "call_seat_lost")
+            error = this.#cause() ?? error;
         this.#phase = "ended";
         this.#error = error;
         for (const stop of this.#stops.splice(0))
@@ -276,7 +286,7 @@ export class JoinedCall {
             sharing: !!tracks.screen,
             videoPaused: !!video?.paused,
             audioBlocked: !!this.#audio?.blocked,
-            error: this.#error,
+            error: this.#obstacle?.reason && !this.#hasEnded() ? this.#obstacle : this.#error, // other obstacles are usually brief
         };
     }
 }

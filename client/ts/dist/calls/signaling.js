@@ -14,7 +14,9 @@ async function command(client, path, body, wanted = () => true) {
             return await client.http("POST", path, body, request);
         }
         catch (error) {
-            if (!error.retry || retries === retriesMax)
+            const { retry, retryAfter } = error;
+            // After a long wait, such as for the limit on starting calls, the call would ring when the user no longer expects it.
+            if (!retry || retries === retriesMax || retryAfter > responseWithin)
                 throw error;
             await pause(pauseAfter(error, retries));
             if (!wanted())

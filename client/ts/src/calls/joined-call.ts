@@ -16,6 +16,8 @@ export interface JoinOptions {
   call?: number;
   /** Turns the camera on. If that fails, the user joins without it. */
   video?: boolean;
+  /** Joins with the microphone muted. */
+  muted?: boolean;
   /** Moves the user's seat from another device to this one. Otherwise that case fails with the reason `call_answered_elsewhere`. */
   takeOver?: boolean;
   /** The devices to use. */
@@ -48,6 +50,7 @@ export class JoinedCall {
   readonly #stops: (() => void)[] = [];
   #phase: CallState["phase"] = "preparing";
   #error: ChatError | undefined;
+  #obstacle: ChatError | undefined; // why the latest attempt to connect has failed, until one succeeds
   #snapshot: CallState | undefined;
   #seat: Seat | undefined;
   #audio: CallAudio | undefined;
@@ -63,6 +66,7 @@ export class JoinedCall {
     options: JoinOptions,
   ) {
     this.#devices = { ...options.devices };
+    this.#capture.muted = !!options.muted;
     const pageHidden = () => {
       if (this.#seat) abandonSeat(client, conv, this.#seat);
       this.#end(); // the page may come back from the back/forward cache
@@ -143,7 +147,7 @@ export class JoinedCall {
     for (let failures = 0; !this.#hasEnded(); ) {
       const worked = await this.#connectOnce(seat);
       if (worked) [lastMedia, failures] = [performance.now(), 0];
-      if (performance.now() - lastMedia > outageMax) throw this.#isUnreachable() ? unreachable() : localError("media_lost", "the connection was lost");
+      if (performance.now() - lastMedia > outageMax) throw this.#cause() ?? localError("media_lost", "the connection was lost");
       if (!worked) await pause(jitter(Math.min(failures++, 2)));
     }
   }
@@ -159,9 +163,10 @@ export class JoinedCall {
       this.#followRow(); // the call may have moved while the answer was on its way
       await connection.closed;
       const moved = this.#seat!.call.epoch > answer.epoch;
-      if (this.#phase === "connecting" && !moved) this.#error = unreachable();
+      if (this.#phase === "connecting" && !moved) this.#noteObstacle(unreachable());
     } catch (error) {
       if (!(error instanceof ChatError && error.retry)) throw error;
+      this.#noteObstacle(error);
     } finally {
       connection.close();
     }
@@ -172,8 +177,16 @@ export class JoinedCall {
     return worked;
   }
 
-  #isUnreachable(): boolean {
-    return this.#error?.reason === "media_unreachable";
+  #noteObstacle(error: ChatError): void {
+    const known = this.#obstacle;
+    // The same problem stays the same object, so that the user can dismiss it. A rate limit is only a result of the retries.
+    const repeated = known?.code === error.code && known.reason === error.reason;
+    if (!known || !(repeated || error.code === "rate_limited")) this.#obstacle = error;
+  }
+
+  /** Returns why the call has no media. While it reconnects, an error without a reason says no more than that the connection is lost. */
+  #cause(): ChatError | undefined {
+    return this.#phase === "connecting" || this.#obstacle?.reason ? this.#obstacle : undefined;
   }
 
   #takeStatus(status: Status): void {
@@ -181,7 +194,7 @@ export class JoinedCall {
     if (JSON.stringify(status) === JSON.stringify(before)) return;
     this.#status = status;
     this.#phase = "connected";
-    if (this.#isUnreachable()) this.#error = undefined;
+    this.#obstacle = undefined;
     const own = this.#seat!.seat;
     const screenTaken = before?.screen === own && status.screen >= 0 && status.screen !== own;
     if (screenTaken) this.#close("screen");
@@ -232,9 +245,9 @@ export class JoinedCall {
   #end(error?: ChatError, over = error?.reason === "call_ended"): void {
     if (this.#hasEnded()) return;
     const hadSeat = !!this.#seat;
-    // With a blocked port, the server frees the silent seat, and its reason would hide the cause.
-    if (error && this.#isUnreachable()) error = this.#error;
-    else if (over && hadSeat) error = undefined;
+    // The server frees a seat that has no media, which may end the call. Neither may hide why there was none.
+    if (over && hadSeat) error = this.#cause();
+    else if (error?.reason === "call_seat_lost") error = this.#cause() ?? error;
     this.#phase = "ended";
     this.#error = error;
     for (const stop of this.#stops.splice(0)) stop();
@@ -285,7 +298,7 @@ export class JoinedCall {
       sharing: !!tracks.screen,
       videoPaused: !!video?.paused,
       audioBlocked: !!this.#audio?.blocked,
-      error: this.#error,
+      error: this.#obstacle?.reason && !this.#hasEnded() ? this.#obstacle : this.#error, // other obstacles are usually brief
     };
   }
 }

@@ -1,8 +1,9 @@
 // Ringing is state: every device derives it from the conversation list, so it stops everywhere when the user answers or declines anywhere.
 import { doNotDisturb } from "../availability.js";
 import type { Client } from "../client.js";
-import { isDismissed } from "../notify.js";
-import type { Call, FeedRow } from "../protocol.js";
+import { directID } from "../message.js";
+import { isSilenced } from "../notify.js";
+import type { Call, FeedRow, Notify } from "../protocol.js";
 import { tell, type Timer } from "../retry.js";
 import { inboxOf } from "../state/inbox.js";
 
@@ -14,24 +15,28 @@ export interface IncomingCall {
   call: Call;
 }
 
-const availabilityWithin = 3000; // ms
+const settingsWithin = 3000; // ms
 
 /** Returns whether a user has a seat in a call, on any device. */
 export const isSeated = (call: Call, user: string): boolean => call.seats.some((seat) => seat.user === user);
 
-/** Returns whether a conversation's call rings for a user at the server's time `now`, unless they have do not disturb on. */
+/** Returns whether a conversation's call rings for a user at the server's time `now`, as far as its row can tell. */
 export function ringsFor(row: FeedRow, user: string, now: number): boolean {
   const { call } = row;
   if (!call || now >= (call.ring_until ?? 0)) return false;
   const responded = isSeated(call, user) || !!call.declined?.includes(user);
-  const unwanted = isDismissed(row) || !!row.blocked || (row.muted_until ?? 0) > now;
+  const unwanted = !!row.blocked || isSilenced(row, undefined, now);
   return !responded && !unwanted;
 }
 
-/** If the setting cannot be read, the call rings: missing a call is worse than hearing one. */
-async function mayDisturb(client: Client): Promise<boolean> {
-  const briefly = { http: <T>(method: string, path: string) => client.http<T>(method, path, undefined, { timeout: availabilityWithin }) };
-  return doNotDisturb(briefly).then(({ active }) => !active, () => true);
+/** Applies the user's settings for all conversations. One that cannot be read lets the call ring: missing a call is worse than hearing one. */
+async function mayDisturb(client: Client, row: FeedRow): Promise<boolean> {
+  const briefly = { http: <T>(method: string, path: string) => client.http<T>(method, path, undefined, { timeout: settingsWithin }) };
+  const [paused, groups] = await Promise.all([
+    doNotDisturb(briefly).then(({ active }) => active, () => false),
+    briefly.http<{ settings?: { notify?: Notify } }>("GET", "/v1/settings").then(({ settings }) => settings?.notify, () => undefined),
+  ]);
+  return !paused && !isSilenced(row, groups, client.now());
 }
 
 const keyOf = ({ conv, call }: IncomingCall) => `${conv} ${call.id}`;
@@ -39,19 +44,20 @@ const keyOf = ({ conv, call }: IncomingCall) => `${conv} ${call.id}`;
 /**
  * Calls `listener` with the calls that ring for the user, oldest first, whenever they change. Returns a function that stops it.
  *
- * A call rings until its deadline, or until the user answers or declines on any device. It does not ring in a muted or blocked conversation,
- * or if the user has do not disturb on.
+ * A call rings until its deadline, or until the user answers or declines on any device. It does not ring if the user has blocked the caller,
+ * has muted the conversation or turned its notifications off, or has do not disturb on.
  */
 export function watchIncomingCalls(client: Client, listener: (calls: IncomingCall[]) => void): () => void {
   const inbox = inboxOf(client);
-  const allowed = new Map<string, boolean>(); // by call; false while do not disturb is being read
+  const allowed = new Map<string, boolean>(); // by call; false while the settings are being read
   let reported = "";
   let deadline: Timer;
   let stopped = false;
 
-  const checkAvailability = async (key: string) => {
+  const isBlocked = (user: string) => !!inbox.row(directID(client.user, user))?.blocked; // only the direct conversation records a block
+  const checkSettings = async (key: string, row: FeedRow) => {
     allowed.set(key, false);
-    if (!(await mayDisturb(client)) || !allowed.has(key)) return;
+    if (!(await mayDisturb(client, row)) || !allowed.has(key)) return;
     allowed.set(key, true);
     update();
   };
@@ -61,10 +67,11 @@ export function watchIncomingCalls(client: Client, listener: (calls: IncomingCal
     const now = client.now();
     // A cached or outdated row may show a call that has ended since.
     const current = status === "live" && client.state.phase === "online";
-    const candidates = current ? rows.filter((row) => ringsFor(row, client.user, now)).map(({ conv, call }) => ({ conv, call: call! })) : [];
+    const wanted = current ? rows.filter((row) => ringsFor(row, client.user, now) && !isBlocked(row.call!.caller)) : [];
+    const candidates = wanted.map(({ conv, call }) => ({ conv, call: call! }));
     const keys = candidates.map(keyOf);
     for (const key of allowed.keys()) if (!keys.includes(key)) allowed.delete(key);
-    for (const key of keys) if (!allowed.has(key)) void checkAvailability(key);
+    for (const [i, key] of keys.entries()) if (!allowed.has(key)) void checkSettings(key, wanted[i]!);
 
     clearTimeout(deadline);
     if (candidates.length) deadline = setTimeout(update, Math.min(...candidates.map(({ call }) => call.ring_until!)) - now);

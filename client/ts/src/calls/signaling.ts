@@ -32,7 +32,9 @@ async function command<T>(client: Caller, path: string, body: object, wanted = (
     try {
       return await client.http<T>("POST", path, body, request);
     } catch (error) {
-      if (!(error as ChatError).retry || retries === retriesMax) throw error;
+      const { retry, retryAfter } = error as ChatError;
+      // After a long wait, such as for the limit on starting calls, the call would ring when the user no longer expects it.
+      if (!retry || retries === retriesMax || retryAfter > responseWithin) throw error;
       await pause(pauseAfter(error as ChatError, retries));
       if (!wanted()) throw error;
     }

@@ -28,6 +28,13 @@ globalThis.calls = (() => {
     mediaDevices.getDisplayMedia = () => capture({ video: { width: 640, height: 480 } }).then(remember);
   }
 
+  let refusal;
+  const realFetch = fetch;
+  globalThis.fetch = async (url, init) => {
+    if (!refusal || !String(url).endsWith("/call/offer")) return realFetch(url, init);
+    return Response.json(refusal, { status: refusal.status, headers: { "Content-Type": "application/problem+json" } });
+  };
+
   /** Returns a counter of the current connection, summed over the received streams. */
   async function received(counter) {
     await new Promise((done) => setTimeout(done, 200)); // collecting statistics is expensive
@@ -52,6 +59,11 @@ globalThis.calls = (() => {
     captures: (kinds) =>
       driver.until(() => captured.filter((track) => track.readyState === "live" && track.enabled).map(({ kind }) => kind).sort().join(" ") === kinds),
     uses: (label) => driver.until(() => peers.at(-1).getSenders().some(({ track }) => track?.label === label)),
+    /** Answers every offer with a problem document instead of sending it, or stops that. Filling a real server takes hundreds of peers. */
+    refuseOffers(problem) {
+      refusal = problem;
+      return true;
+    },
     /** Breaks the connection without telling the web client, and waits for its replacement. */
     async breakConnection() {
       const broken = peers.at(-1);

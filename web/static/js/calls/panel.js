@@ -19,7 +19,7 @@ import { useCall } from "./use-call.js";
 /** @param {Props & {request: import("./requests.js").Request}} props */
 export function CallPanel(props) {
   const { model, requests, request } = props;
-  const { call, state } = useCall(props);
+  const { call, state, sent } = useCall(props);
   const room = model.room(request.conv);
   const panel = useRef();
   const [collapsed, setCollapsed] = useState(false);
@@ -48,7 +48,7 @@ export function CallPanel(props) {
           ? html`<${IconButton} icon="close" label=${t("common.close")} onClick=${() => requests.close()} />`
           : html`<${Controls} call=${call} state=${state} />`}</div></div>
     ${ended
-      ? state.error && html`<${Failure} ...${props} joined=${state.call?.id} error=${state.error} />`
+      ? state.error && html`<${Failure} ...${props} joined=${state.call?.id} sent=${sent} error=${state.error} />`
       : html`<${Notices} call=${call} state=${state} />`}
     ${staged && html`<${Stage} model=${model} state=${state}>
       ${document.fullscreenEnabled && html`<${IconButton} icon=${icons.fullScreen} label=${t("calls.fullScreen")} onClick=${toggleFullScreen} />`}<//>`}

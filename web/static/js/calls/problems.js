@@ -33,18 +33,19 @@ export const Notice = ({ bad, text, children }) =>
 
 /**
  * Explains why the user is not in the call, and offers the way back in.
- * @param {Pick<import("./layer.js").Props, "model" | "requests"> & {request: import("./requests.js").Request, joined?: number, error: any}} props
- *   `joined` is the ID of the call in which the user had a seat
+ * @param {Pick<import("./layer.js").Props, "model" | "requests"> &
+ *   {request: import("./requests.js").Request, joined?: number, sent: {muted?: boolean, video?: boolean}, error: any}} props
+ *   `joined` is the ID of the call in which the user had a seat, and `sent` is how they had left their microphone and camera
  */
-export function Failure({ model, requests, request, joined, error }) {
-  const { conv, video } = request;
+export function Failure({ model, requests, request, joined, sent, error }) {
+  const { conv } = request;
   const { call } = model.room(conv).row;
   const seated = !!call?.seats.some(({ user }) => user === model.me);
   const elsewhere = error.reason === "call_answered_elsewhere" || (error.reason === "call_seat_lost" && seated);
   // The button must not ring anybody if the user only meant to answer or to return.
   const wanted = joined ?? request.call;
   const isPossible = !final.includes(error.reason) && (!wanted || call?.id === wanted);
-  const retry = () => requests.join(conv, { call: wanted, video, takeOver: elsewhere || !!joined || request.takeOver });
+  const retry = () => requests.join(conv, { ...sent, call: wanted, takeOver: elsewhere || !!joined || request.takeOver });
   return html`<${Notice} bad=${!elsewhere} text=${elsewhere ? t("error.callAnsweredElsewhere") : problemText(error)}>
     ${isPossible && html`<button class="btn s" onClick=${retry}>${elsewhere ? t("calls.moveHere") : t("common.retry")}</button>`}<//>`;
 }

@@ -8,13 +8,22 @@ import { savedDevices } from "./devices-dialog.js";
 /** @import { CallState } from "../../sdk/calls/index.js" */
 /** @import { Props } from "./layer.js" */
 
-/** Joins the requested call, and leaves it when the calling component is removed. @param {Props & {request: import("./requests.js").Request}} props */
+/**
+ * Joins the requested call, and leaves it when the calling component is removed. `sent` is the state of the microphone and the camera before
+ * the call ended, which turns both off.
+ * @param {Props & {request: import("./requests.js").Request}} props
+ */
 export function useCall({ model, requests, request, announce }) {
   const call = useMemo(() => joinCall(model.client, request.conv, { ...request, devices: savedDevices() }), []);
   const [, draw] = useState(null);
+  const sent = useRef({ muted: request.muted, video: request.video });
   useLayoutEffect(() => {
     model.call = call;
-    const unsubscribe = call.subscribe(() => draw({}));
+    const unsubscribe = call.subscribe(() => {
+      const { phase, muted, camera } = call.getSnapshot();
+      if (phase !== "ended") sent.current = { muted, video: phase === "preparing" ? request.video : camera };
+      draw({});
+    });
     return () => {
       unsubscribe();
       call.leave();
@@ -29,7 +38,7 @@ export function useCall({ model, requests, request, announce }) {
     requests.close();
   }, [state.phase]);
   useNews(model, state, announce);
-  return { call, state };
+  return { call, state, sent: sent.current };
 }
 
 /** @param {Props["model"]} model @param {CallState} state @param {Props["announce"]} announce */

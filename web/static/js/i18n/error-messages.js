@@ -106,6 +106,9 @@ const byReason = {
   call_answered_elsewhere: () => t("error.callAnsweredElsewhere"),
   call_seat_lost: () => t("error.callSeatLost"),
   calls_disabled: () => t("error.callsDisabled"),
+  call_server_full: () => t("error.callServerFull"),
+  call_media_failed: () => t("error.callMediaFailed"),
+  too_many_calls: () => t("error.callsTooMany"),
 
   file_too_large: ({ limit }) => t("error.fileTooLarge", { size: formatSize(limit) }),
   storage_quota_exceeded: ({ limit }) => t("error.storageQuotaExceeded", { size: formatSize(limit) }),
