@@ -4,12 +4,14 @@ package calls
 
 import (
 	"bufio"
+	"bytes"
 	"context"
 	"encoding/binary"
 	"encoding/json"
 	"fmt"
 	"io"
 	"math"
+	"math/rand/v2"
 	"net"
 	"os"
 	"os/exec"
@@ -47,8 +49,9 @@ func chromium(t *testing.T, host *netlab.Host, url string) page {
 			cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 		}),
 		chromedp.Flag("unsafely-treat-insecure-origin-as-secure", url),
-		chromedp.Flag("use-fake-device-for-media-stream", "fps=10"),
+		chromedp.Flag("use-fake-device-for-media-stream", true),
 		chromedp.Flag("use-file-for-fake-audio-capture", writeVoice(t)),
+		chromedp.Flag("use-file-for-fake-video-capture", writeScene(t)),
 		chromedp.Flag("autoplay-policy", "no-user-gesture-required"),
 		chromedp.Flag("window-size", "800,500"),
 		// The first two use mDNS, and the others start further processes.
@@ -97,6 +100,25 @@ func writeVoice(t *testing.T) string {
 		must(t, err)
 	}
 	path := filepath.Join(t.TempDir(), "voice.wav")
+	must(t, os.WriteFile(path, file, 0o600))
+	return path
+}
+
+// writeScene returns a Y4M file of a gradient with noise, as a real sensor has. Chromium's own picture compresses so well that it would fit
+// in the narrowest link.
+func writeScene(t *testing.T) string {
+	t.Helper()
+	const width, height, frames, noise = 480, 270, 20, 24
+	random := rand.New(rand.NewPCG(1, 1))
+	file := fmt.Appendf(nil, "YUV4MPEG2 W%d H%d F10:1 Ip A1:1 C420jpeg\n", width, height)
+	for frame := range frames {
+		file = append(file, "FRAME\n"...)
+		for pixel := range width * height {
+			file = append(file, byte(40+(pixel%width+8*frame)%160+random.IntN(noise)))
+		}
+		file = append(file, bytes.Repeat([]byte{128}, width*height/2)...) // no color
+	}
+	path := filepath.Join(t.TempDir(), "scene.y4m")
 	must(t, os.WriteFile(path, file, 0o600))
 	return path
 }

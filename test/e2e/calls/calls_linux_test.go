@@ -20,9 +20,12 @@ const (
 	cleanPercent = 1
 	// smoothFramesPerSecond is half of what the simulated camera produces.
 	smoothFramesPerSecond = 5
+	// largeHeight is the height of its large size.
+	largeHeight = 270
 	// adaptation is how long the forwarding unit and the browsers get to adapt to a fault before it is measured.
 	adaptation    = 3 * time.Second
 	period        = 12 * time.Second
+	answerLimit   = 2 * time.Second
 	recoveryLimit = 10 * time.Second
 )
 
@@ -91,7 +94,7 @@ func startCall(t *testing.T) *team {
 	answered := time.Now()
 	c.cat.do(t, "shows", ".call[data-phase=connected]", "")
 	c.cat.hears(t, c.ann)
-	t.Logf("cat hears ann %v after answering, load %s", time.Since(answered).Round(10*time.Millisecond), load())
+	within(t, answerLimit, answered, "the audio of an answered call arrives")
 	c.ann.hears(t, c.cat)
 	c.cat.sees(t, c.ann)
 	return c
@@ -133,9 +136,14 @@ func (c *team) loss(t *testing.T, percent int, concealedPercentMax float64) {
 	c.measureDownlink(t, concealedPercentMax, smoothFramesPerSecond)
 }
 
-// The simulated camera needs so little that it may fit. If it has been paused, it returns when the link has recovered.
+// The large camera does not fit, so the forwarding unit must step down. Any paused video returns when the link has recovered.
 func (c *team) narrowDownlink(t *testing.T) {
+	wait.True(t, "cat gets the large camera", func() bool { return c.cat.stats(t).camera(c.ann).FrameHeight == largeHeight })
 	must(t, c.far.ReceiveRate(300))
+	wait.True(t, "the forwarding unit steps down", func() bool {
+		levels := c.cat.stats(t).VideoLevels
+		return levels[len(levels)-1] != "large"
+	})
 	c.measureDownlink(t, cleanPercent, 0)
 	must(t, c.Heal())
 	c.cat.sees(t, c.ann)
