@@ -6,6 +6,7 @@ import type { Backend, ChangePage } from "@chatnode/client/backend";
 declare global {
   const backend: Backend, chat: Client, session: Session, request: IncomingMessage, blob: Blob, tokens: AsyncIterable<string>;
   const node: string, user: string, password: string, token: string, savedCursor: string | undefined;
+  const answerButton: HTMLButtonElement, declineButton: HTMLButtonElement, callButton: HTMLButtonElement, hangUpButton: HTMLButtonElement;
   function fetchTokenFromYourServer(): Promise<string>;
   function askForCode(): Promise<string>;
   function render(messages: readonly object[]): void;
