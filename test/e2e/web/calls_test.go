@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/chromedp/cdproto/browser"
 	"github.com/chromedp/cdproto/target"
@@ -56,7 +57,8 @@ func TestCalls(t *testing.T) {
 	parts := []part{{"a denied microphone rings nobody, and a call is declined", declinesCall}, {"a video call", makesVideoCall}}
 	parts = append(parts, part{"a full server is explained, and a retry stays muted", retriesCall})
 	if require.IsExtended() {
-		parts = append(parts, part{"a call moves to another tab, and ends with it", movesCall}, part{"a channel's call fills up", fillsCall})
+		parts = append(parts, part{"a call moves to another tab, and ends with it", movesCall}, part{"nobody answers", missesCalls})
+		parts = append(parts, part{"a channel's call fills up", fillsCall})
 	}
 	for _, part := range append(parts, part{"the console makes a test call", makesTestCall}) {
 		if !t.Run(part.name, func(t *testing.T) { part.run(t, c, within(t, ann), within(t, bob)) }) {
@@ -212,6 +214,43 @@ func movesCall(_ *testing.T, c *clustertest.Cluster, ann, bob *person) {
 	call[bool](bob, "showList")
 	tab.close()
 	call[bool](ann, "gone", ".call")
+}
+
+func missesCalls(t *testing.T, c *clustertest.Cluster, ann, bob *person) {
+	t.Helper()
+	settings := program(t, c, "bob")
+	defer func() { _ = settings.Close() }()
+	pauseUntil := func(ms int64) {
+		if err := settings.SetDoNotDisturb(t.Context(), chat.DoNotDisturb{UntilMS: ms}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	call[bool](bob, "press", ".conv", "Ann Lee")
+
+	pauseUntil(time.Now().Add(time.Hour).UnixMilli())
+	call[bool](bob, "press", startCall, "") // his own calls are not affected
+	call[bool](ann, "press", incomingButton, "Decline")
+	call[bool](bob, "gone", ".call")
+	call[bool](ann, "press", startCall, "")
+	call[bool](bob, "contains", ".call-join", "")
+	call[string](ann, "says", connectedCall, "Ringing")
+	call[bool](bob, "gone", ".call-incoming")
+	run[bool](bob, "calls.playsTone(false)")
+	call[bool](ann, "press", ".call-leave", "")
+	call[string](bob, "says", ".msg", "Missed call")
+
+	// Both sides stop ringing at the deadline.
+	pauseUntil(0)
+	call[bool](bob, "press", startVideoCall, "")
+	run[bool](ann, "calls.playsTone(true)")
+	for _, p := range []*person{ann, bob} {
+		call[string](p, "says", ".msg", "Missed video call")
+		call[bool](p, "gone", ".call-incoming, .call-leave")
+		run[bool](p, "calls.playsTone(false)")
+		run[bool](p, `calls.captures("")`)
+	}
+	ann.shot("missed calls")
+	call[bool](bob, "showList")
 }
 
 func fillsCall(t *testing.T, c *clustertest.Cluster, ann, bob *person) {
