@@ -26,10 +26,11 @@ const (
 	adaptation    = 3 * time.Second
 	period        = 12 * time.Second
 	answerLimit   = 2 * time.Second
+	cutOffLimit   = 3 * time.Second
 	recoveryLimit = 10 * time.Second
 )
 
-// team is a call of two people, because a third browser would overload a machine with two cores. Ann has a camera, and her node is the host.
+// team is a call of two people, because a third browser with video would overload a machine with two cores. Ann has a camera, and her node is the host.
 // Cat is on the far host, and uses another node.
 type team struct {
 	*lab
@@ -223,23 +224,31 @@ func (c *team) killedLeader(t *testing.T) {
 }
 
 func (c *team) removedMember(t *testing.T) {
-	c.ann.hears(t, c.cat)
-	c.cat.hears(t, c.ann)
-	removed := time.Now()
-	c.post(t, 1, "/v1/conversations/team/members", `{"changes":[{"user":"cat","role":"none"}]}`)
+	expectCutOff(t, c.cat, c.ann, func() {
+		c.post(t, 1, "/v1/conversations/team/members", `{"changes":[{"user":"cat","role":"none"}]}`)
+	})
+}
+
+// expectCutOff ends a person's access, and checks that the audio between them and a witness stops in both directions.
+func expectCutOff(t *testing.T, p, witness *person, endAccess func()) {
+	t.Helper()
+	witness.hears(t, p)
+	p.hears(t, witness)
+	ended := time.Now()
+	endAccess()
 	var lastPacket time.Time
 	var packets [2]float64
-	wait.True(t, "no packet arrives for three seconds", func() bool {
-		now := [2]float64{c.ann.stats(t).audio(c.cat).PacketsReceived, c.cat.stats(t).audio(c.ann).PacketsReceived}
+	wait.True(t, "no packet arrives any more", func() bool {
+		now := [2]float64{witness.stats(t).audio(p).PacketsReceived, p.stats(t).audio(witness).PacketsReceived}
 		if now != packets {
 			packets, lastPacket = now, time.Now()
 		}
-		return time.Since(lastPacket) > 3*time.Second
+		return time.Since(lastPacket) > cutOffLimit
 	})
-	took := lastPacket.Sub(removed).Round(10 * time.Millisecond)
-	t.Logf("the last packet in either direction came after at most %v, load %s", took, load())
-	if took > 3*time.Second {
-		t.Error("the limit is 3 s")
+	took := lastPacket.Sub(ended).Round(10 * time.Millisecond)
+	t.Logf("the last packet from or to %s came after at most %v, load %s", p.name, took, load())
+	if took > cutOffLimit {
+		t.Errorf("the limit is %v", cutOffLimit)
 	}
 }
 

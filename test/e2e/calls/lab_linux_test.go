@@ -119,15 +119,22 @@ func patience(t *testing.T) context.Context {
 // post sends a request of ann to a node.
 func (l *lab) post(t *testing.T, node int, path, body string) {
 	t.Helper()
-	request, err := http.NewRequestWithContext(t.Context(), http.MethodPost, l.url(node)+path, strings.NewReader(body))
+	l.send(t, "ann", http.MethodPost, l.url(node)+path, body)
+}
+
+// send returns the body of a successful response to a user's request.
+func (l *lab) send(t *testing.T, user, method, url, body string) []byte {
+	t.Helper()
+	request, err := http.NewRequestWithContext(t.Context(), method, url, strings.NewReader(body))
 	must(t, err)
-	request.Header.Set("Authorization", "Bearer "+launch.Token(l.keys.Secret, "ann", ""))
+	request.Header.Set("Authorization", "Bearer "+launch.Token(l.keys.Secret, user, ""))
 	request.Header.Set("Idempotency-Key", client.NewID().String())
 	response, err := l.http.Do(request)
 	must(t, err)
 	defer response.Body.Close()
 	answer, _ := io.ReadAll(response.Body)
 	if response.StatusCode >= http.StatusMultipleChoices {
-		t.Fatalf("POST %s: %s: %s", path, response.Status, answer)
+		t.Fatalf("%s %s: %s: %s", method, url, response.Status, answer)
 	}
+	return answer
 }
