@@ -38,7 +38,9 @@ func TestOldClientsWithCalls(t *testing.T) {
 				SeatID string `json:"seat_id"`
 			}
 			noError(t, json.Unmarshal([]byte(post(user, "/call", body)), &joined))
-			return func() { post(user, "/call/leave", fmt.Sprintf(`{"call":%d,"seat_id":%q}`, joined.Call.ID, joined.SeatID)) }
+			return func() {
+				post(user, "/call/leave", fmt.Sprintf(`{"call":%d,"seat_id":%q}`, joined.Call.ID, joined.SeatID))
+			}
 		}
 		join("ann", `{"to":"bob"}`)()
 		join("ann", `{}`)
