@@ -82,7 +82,11 @@ func (s *sparse) remembered(by *sim.Machine) *sim.Machine {
 	return s.leader(s.group)
 }
 
-func (s *sparse) awaitRecovery() { check(s.t, s.AwaitHealthy(s.ctx)) }
+// awaitRecovery also waits for the end of the failover, during which the other replicas would depose a restarted node that leads again.
+func (s *sparse) awaitRecovery() {
+	check(s.t, s.AwaitHealthy(s.ctx))
+	mono.Sleep(s.ctx, 2*time.Second)
+}
 
 // rest waits until idle connections are closed, and requires that a node is left with those to the meta group.
 func (s *sparse) rest(m *sim.Machine) {
