@@ -21,12 +21,18 @@ func (w *testCluster) call(c chat.ConvID, from chat.UserID) {
 // lifetimes records the lifetime of the latest notice of each conversation.
 type lifetimes struct {
 	*testCluster
-	of map[chat.ConvID]time.Duration
+	latest map[chat.ConvID]time.Duration
 }
 
 func (l lifetimes) Send(ctx context.Context, t *Target, n *Notice) Outcome {
-	l.set(func() { l.of[n.Conv] = n.Lifetime })
+	l.set(func() { l.latest[n.Conv] = n.Lifetime })
 	return l.testCluster.Send(ctx, t, n)
+}
+
+func (l lifetimes) of(c chat.ConvID) time.Duration {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.latest[c]
 }
 
 // Bob is at his laptop, and has unread messages in two conversations when a call starts in one of them. Only the call hurries.
@@ -55,13 +61,13 @@ func TestRingingCallIsNotifiedAtOnce(t *testing.T) {
 		w.say("tea", "ann") // a message during the ringing waits as usual
 		w.wait(10 * time.Second)
 		w.heard(map[string][]chat.Seq{})
-		if got := sent.of["tea"]; got > chat.CallRingTime || got < chat.CallRingTime-2*time.Second {
+		if got := sent.of("tea"); got > chat.CallRingTime || got < chat.CallRingTime-2*time.Second {
 			t.Errorf("the call's notice lives for %v, want the rest of %v", got, chat.CallRingTime)
 		}
 		w.wait(time.Minute)
 		w.heard(map[string][]chat.Seq{"bob cake": {2}, "bob tea": {2}}) // the ring has not covered the mention
-		if sent.of["tea"] != 0 || sent.of["cake"] != 0 {
-			t.Errorf("the notices of messages have the lifetimes %v, want the default", sent.of)
+		if sent.of("tea") != 0 || sent.of("cake") != 0 {
+			t.Errorf("the notices of messages have the lifetimes %v and %v, want the default", sent.of("tea"), sent.of("cake"))
 		}
 	})
 }
@@ -98,7 +104,7 @@ func TestRingIsFollowedByALastingNotification(t *testing.T) {
 				w.call("tea", "ann")
 				w.wait(10 * time.Second)
 				w.heard(map[string][]chat.Seq{"bob tea": {3}})
-				if sent.of["tea"] == 0 {
+				if sent.of("tea") == 0 {
 					t.Error("the first notice is no ring")
 				}
 				if c.during != nil {
@@ -106,8 +112,8 @@ func TestRingIsFollowedByALastingNotification(t *testing.T) {
 				}
 				w.wait(5 * time.Minute)
 				w.heard(map[string][]chat.Seq{"bob tea": {c.want}})
-				if sent.of["tea"] != 0 {
-					t.Errorf("the second notice lives for %v, want the default", sent.of["tea"])
+				if sent.of("tea") != 0 {
+					t.Errorf("the second notice lives for %v, want the default", sent.of("tea"))
 				}
 			})
 		})
