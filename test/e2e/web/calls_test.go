@@ -279,6 +279,10 @@ func fillsCall(t *testing.T, c *clustertest.Cluster, ann, bob *person) {
 	run[bool](ann, `calls.captures("")`)
 	call[bool](bob, "press", ".call button", "Try again")
 	call[string](bob, "says", ".call-names", "Colleague")
+	call[bool](bob, "contains", connectedCall, "")
+	if !run[bool](bob, "calls.showsLastSpeaker()") {
+		t.Error("the last of twelve names is out of view while that person speaks")
+	}
 	bob.shot("twelve seats on a phone")
 	call[bool](bob, "press", ".call-leave", "")
 }

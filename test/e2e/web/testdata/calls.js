@@ -58,6 +58,12 @@ globalThis.calls = (() => {
     /** Waits until exactly these kinds of tracks are captured and enabled, as in "audio video". */
     captures: (kinds) =>
       driver.until(() => captured.filter((track) => track.readyState === "live" && track.enabled).map(({ kind }) => kind).sort().join(" ") === kinds),
+    /** Reports whether the last name would be in view as a speaker. Its seat has no media, so this sets the class itself. */
+    showsLastSpeaker() {
+      const names = driver.find(".call-names");
+      names.lastElementChild.classList.add("speaking");
+      return names.lastElementChild.getBoundingClientRect().bottom <= names.getBoundingClientRect().bottom + 1;
+    },
     uses: (label) => driver.until(() => peers.at(-1).getSenders().some(({ track }) => track?.label === label)),
     /** Answers every offer with a problem document instead of sending it, or stops that. Filling a real server takes hundreds of peers. */
     refuseOffers(problem) {

@@ -11,7 +11,7 @@ const failed = (/** @type {unknown} */ why) => styled("badt", why);
 
 function secureOutcome() {
   if (!isSecureContext) return failed(t("consoleCalls.noHTTPS"));
-  return location.protocol === "https:" ? works() : t("consoleCalls.onlyLocal");
+  return location.protocol === "https:" ? works() : styled("warnt", t("consoleCalls.onlyLocal"));
 }
 
 /** @param {Step} step */
