@@ -30,7 +30,7 @@ type CallSeat struct {
 	User UserID // the user who has the seat
 }
 
-// CallOutcome says how a call ended.
+// CallOutcome describes how a call ended.
 type CallOutcome string
 
 // The outcomes of a call.

@@ -13,6 +13,9 @@ import (
 // CallDevice is the device ID of the edit that records the outcome of a call.
 const CallDevice chat.DeviceID = "call"
 
+// ActiveCallText is the text of a call's message until its outcome is recorded.
+const ActiveCallText = "📞 Call"
+
 func isCallMessage(e *rows.View) bool {
 	return e.Type == chat.Message && (e.Erased() || rows.StructureOf(e).Call != nil)
 }
@@ -22,7 +25,7 @@ func callText(s *chat.CallSummary) string {
 	seconds := s.DurationMS / 1000
 	switch {
 	case s.Outcome == "":
-		return "📞 Call"
+		return ActiveCallText
 	case s.Outcome == chat.CallMissed:
 		return "📞 Missed call"
 	case s.Outcome == chat.CallDeclined:

@@ -76,7 +76,7 @@ func (s *Service) forward(ctx context.Context, to rows.CallHost, offer forwarded
 	offer.SentMS, offer.Nonce = s.deps.Backend.Clock().Now().UnixMilli(), rand.Text()
 	reply, err := s.post(ctx, to.URL+ForwardPath, &offer)
 	switch p := reply.Problem; {
-	case ctx.Err() != nil: // says nothing about the host
+	case ctx.Err() != nil: // the host may be healthy
 		return Answer{}, router.ContextError(ctx, "call")
 	case err != nil:
 		return Answer{}, fmt.Errorf("%w: %w", errNoHost, err)

@@ -113,7 +113,7 @@ func (s *Service) RingDue(u chat.UserID, id chat.ConvID) {
 	w.wake.Notify()
 }
 
-// takeRings reports whether a call has hurried this run of a task. If so, it postpones the user's other conversations to a later run, so
+// takeRings reports whether a call has caused this run of a task. If so, it postpones the user's other conversations to a later run, so
 // that they keep their delays.
 func (w *Worker) takeRings(t *task, s *state) bool {
 	w.mu.Lock()

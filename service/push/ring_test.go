@@ -35,7 +35,7 @@ func (l lifetimes) of(c chat.ConvID) time.Duration {
 	return l.latest[c]
 }
 
-// Bob is at his laptop, and has unread messages in two conversations when a call starts in one of them. Only the call hurries.
+// Bob is at his laptop, and has unread messages in two conversations when a call starts in one of them. Only the call is notified at once.
 func TestRingingCallIsNotifiedAtOnce(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

@@ -10,9 +10,6 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// callText stands for a call in the request to the before-send webhook. It is the text with which the call's message begins.
-const callText = "📞 Call"
-
 // CheckCall applies the checks that a message gets before the Raft log to a request to start or join a call.
 //
 // Unlike for a message, a rejection is not recorded, and also applies to the retry of an accepted request. The seat of such a request is
@@ -24,7 +21,7 @@ func (s *Sender) CheckCall(ctx context.Context, who *auth.Principal, join *conv.
 	if chat.IsPrivate(join.Conv) {
 		return chat.E("call", chat.Forbidden, "end-to-end encrypted conversations have no calls, because the server could read their media", nil)
 	}
-	send := &wire.SendRequest{Header: wire.Header{Conv: join.Conv, ID: join.ClientID}, To: join.Direct, Text: callText}
+	send := &wire.SendRequest{Header: wire.Header{Conv: join.Conv, ID: join.ClientID}, To: join.Direct, Text: conv.ActiveCallText}
 	if err := s.Check(who, send, s.backend.Clock().Now()); err != nil {
 		return err
 	}
@@ -39,7 +36,7 @@ func (s *Sender) CheckCall(ctx context.Context, who *auth.Principal, join *conv.
 	}
 	// The application may forbid the call, but cannot rewrite its message, which only the state machine writes.
 	verdict, err := s.beforeSend.Check(ctx, &Candidate{
-		Type: "send", Conv: join.Conv, User: join.User, Device: join.Device, ID: join.ClientID.String(), Text: callText, Call: true,
+		Type: "send", Conv: join.Conv, User: join.User, Device: join.Device, ID: join.ClientID.String(), Text: conv.ActiveCallText, Call: true,
 	})
 	if err != nil || !verdict.Rejected {
 		return err

@@ -1,5 +1,5 @@
 // Package caller is a synthetic participant of a call, for tests and benchmarks. It makes the same offer as the web client, and sends packets of
-// a browser's size and rate. Their payloads cannot be decoded, but say who sent them.
+// a browser's size and rate. Their payloads cannot be decoded, but identify their sender.
 //
 // It shares no code with the forwarding unit, so that a mistake in one shows in the other. It uses only the loopback interface.
 package caller
@@ -42,7 +42,7 @@ type Options struct {
 	Drop func(outgoing bool, header rtp.Header) bool
 }
 
-// State says what a caller sends.
+// State selects what a caller sends.
 type State struct {
 	Muted  bool `json:"muted"`
 	Camera bool `json:"camera"`

@@ -40,7 +40,7 @@ type Offer struct {
 	Addresses []netip.AddrPort `json:"addresses"`
 }
 
-// EventKind says what an [Event] reports.
+// EventKind identifies what an [Event] reports.
 type EventKind string
 
 // The first event is Listening or ListenFailed. An offer gets Answered, BadOffer, Full or Closed, and an answered one eventually gets Closed.

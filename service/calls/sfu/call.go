@@ -10,7 +10,7 @@ import (
 	"github.com/chatnode/chatnode/service/calls/media"
 )
 
-// largeCamerasMax is how many cameras a receiver can get in the large size. With more, or beside a screen, its tiles are small anyway.
+// largeCamerasMax is how many cameras a receiver can get in the large size. With more, or with a shared screen, its tiles are small anyway.
 const largeCamerasMax = 3
 
 // call decides who receives what. Its lock also guards the sources and slots of its peers.

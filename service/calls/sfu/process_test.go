@@ -52,7 +52,7 @@ func TestCloseEndsThePeersAndFreesThePort(t *testing.T) {
 
 func TestTheChildHasNoEnvironment(t *testing.T) {
 	if runtime.GOOS != "linux" {
-		t.Skip("needs /proc")
+		t.Skip("only Linux exposes the environment of another process in /proc")
 	}
 	t.Setenv("CHATNODE_AUTH_SECRET", "for the server only")
 	environment, err := os.ReadFile(fmt.Sprintf("/proc/%d/environ", start(t).Stats().PID))
