@@ -28,7 +28,8 @@ const (
 	Level7      Level = 7
 	Level8      Level = 8
 	Level9      Level = 9
-	levelNewest       = Level9
+	Level10     Level = 10
+	levelNewest       = Level10
 
 	// LevelMax is the highest feature level that this binary supports.
 	LevelMax = levelNewest + levelsAhead

@@ -226,6 +226,9 @@ var levelFeatures = map[Level][]FeatureArea{
 		{"Migration", []string{"importing [profile pictures](migrate-from-slack.md#profile-pictures)"}},
 		{"Operations", []string{"a [preferred zone](three-regions.md#choose-the-preferred-zone) for leaders"}},
 	},
+	Level10: {
+		{"", []string{"no new features yet"}},
+	},
 }
 
 // Features returns what l adds to the level before it.

@@ -1,6 +1,6 @@
 name: chatnode
 description: A client for chatnode, the self-hosted chat server, with live views, an offline outbox and failover.
-version: 0.9.0-devel
+version: 0.10.0-devel
 publish_to: none
 
 environment:

@@ -5,7 +5,7 @@
 
   <groupId>io.github.chatnode</groupId>
   <artifactId>chatnode-client</artifactId>
-  <version>0.9.0-devel</version>
+  <version>0.10.0-devel</version>
   <name>chatnode client</name>
   <description>The chatnode SDK for Android and the JVM</description>
 

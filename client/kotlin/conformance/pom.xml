@@ -12,7 +12,7 @@
 
   <groupId>io.github.chatnode</groupId>
   <artifactId>chatnode-adapter</artifactId>
-  <version>0.9.0-devel</version>
+  <version>0.10.0-devel</version>
 
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>

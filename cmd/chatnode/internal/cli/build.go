@@ -8,7 +8,7 @@ import (
 )
 
 // DevelopmentVersion is the version of the source tree: the next release, marked as unfinished. The npm packages have the same version.
-const DevelopmentVersion = "0.9.0-devel"
+const DevelopmentVersion = "0.10.0-devel"
 
 // Build describes this binary. The Go toolchain records the values from version control.
 type Build struct {
