@@ -39,6 +39,9 @@ var releasedCommands = map[fsm.Level][]fsm.Tag{
 	fsm.Level8: {
 		600, 601, 620, 621, 630, 640, 641, 642,
 	},
+	fsm.Level9: {
+		406, 700, 701, 710, 720, 721, 740, 741, 760, 761, 780, 781, 782, 783, 784, 799,
+	},
 }
 
 // releasedRows is like releasedCommands for [fsm.RowKinds]. Each number is an area followed by a kind.
@@ -71,6 +74,9 @@ var releasedRows = map[fsm.Level][]uint16{
 	},
 	fsm.Level8: {
 		0x0652, 0x5200,
+	},
+	fsm.Level9: {
+		0x0658, 0x5800,
 	},
 }
 

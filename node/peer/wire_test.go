@@ -69,6 +69,7 @@ func TestReleasedWireVersionsAreFrozen(t *testing.T) {
 		6: {},
 		7: {32},
 		8: {},
+		9: {33},
 	} {
 		if got := current[version]; !slices.Equal(got, want) {
 			t.Errorf("wire version %d is released, so its kinds must not change; new kinds belong to the newest version\n got: %v\nwant: %v", version, got, want)

@@ -51,6 +51,9 @@ func writeFeatures(t *testing.T, old release) {
 	if old.level >= fsm.Level6 {
 		flags = append(flags, level6Flags...)
 	}
+	if old.level >= fsm.Level9 {
+		flags = append(flags, level9Flags...)
+	}
 	r.n.Start(t, flags...)
 	r.c.WaitHealthy(t)
 
@@ -78,8 +81,15 @@ func writeFeatures(t *testing.T, old release) {
 	if old.level >= fsm.Level5 {
 		r.writeLevel5(smtp, old.level >= fsm.Level8)
 	}
+	if old.level >= fsm.Level9 {
+		r.writeLevel9(smtp)
+		r.backUpEncrypted()
+	}
 	if old.level >= fsm.Level8 { // before level 6, during whose waits the new accounts are onboarded without a default channel
 		recorded.StoppedWebhook = r.writeLevel8()
+	}
+	if old.level >= fsm.Level9 { // lin's link is complete only once her identity has signed in
+		r.signInAs(provider, "7a1", ssotest.Claims{})
 	}
 	if old.level >= fsm.Level6 {
 		r.writeLevel6(smtp)
@@ -94,8 +104,14 @@ func writeFeatures(t *testing.T, old release) {
 	if old.level >= fsm.Level8 {
 		r.backUpTables("--incremental")
 	}
+	if old.level >= fsm.Level9 {
+		r.backUpEncrypted("--incremental")
+	}
 	recorded.Exports = r.writeExports(old.level)
 	recorded.Responses = readFeatures(t, r.c, r.n, old.level)
+	if old.level >= fsm.Level9 {
+		r.joinCall("ora", ringingPath, `{"to":"ren"}`)
+	}
 	if old.level >= fsm.Level6 {
 		r.leaveWorkPending(old.level)
 	}
@@ -189,17 +205,24 @@ func (r recorder) signIn(provider *ssotest.Provider) ssoSession {
 		w.WriteHeader(response.Code)
 		_, _ = response.Body.WriteTo(w)
 	})
-	provider.Set("sam", ssotest.Claims{"name": "Sam Stone", "email": "sam@example.org", "email_verified": true})
+	grant := r.signInAs(provider, "sam", ssotest.Claims{"name": "Sam Stone", "email": "sam@example.org", "email_verified": true})
+	if len(issued) == 0 {
+		r.t.Fatal("the provider issued no refresh token")
+	}
+	return ssoSession{SignedIn: time.Now().UTC(), Refresh: grant.Refresh, ProviderToken: <-issued}
+}
+
+func (r recorder) signInAs(provider *ssotest.Provider, subject string, claims ssotest.Claims) (grant client.Grant) {
+	provider.Set(subject, claims)
 	provider.Allow(r.n.URL() + "/v1/sign-in/staff/callback")
 	browser := ssotest.NewBrowser(r.t, nil)
-	end := browser.Follow(browser.LogIn(browser.Follow(r.n.URL()+"/v1/sign-in/staff"), "sam").String())
+	end := browser.Follow(browser.LogIn(browser.Follow(r.n.URL()+"/v1/sign-in/staff"), subject).String())
 	ticket, ok := strings.CutPrefix(end.Fragment, "ticket=")
-	if !ok || len(issued) == 0 {
-		r.t.Fatalf("the sign-in ended at %s, and the provider issued %d refresh tokens", end, len(issued))
+	if !ok {
+		r.t.Fatalf("the sign-in ended at %s", end)
 	}
-	var grant client.Grant
 	noError(r.t, json.Unmarshal([]byte(request{"", "POST", "/v1/ticket", fmt.Sprintf(`{"ticket":%q}`, ticket)}.must(r.t, r.c, r.n)), &grant))
-	return ssoSession{SignedIn: time.Now().UTC(), Refresh: grant.Refresh, ProviderToken: <-issued}
+	return grant
 }
 
 func (r recorder) writeThreadAndDrafts() {
@@ -252,6 +275,9 @@ func (r recorder) writeExports(level fsm.Level) map[string]any {
 	if level >= fsm.Level8 {
 		sources["polls"] = source{operator, "conversation", "cafe"}
 		sources["linked"] = source{operator, "user", "lin"}
+	}
+	if level >= fsm.Level9 {
+		sources["calls"], sources["visitor"] = source{operator, "conversation", "d~ora~quin"}, source{operator, "user", string(visitor)}
 	}
 	summaries := map[string]any{}
 	for name, e := range sources {

@@ -38,6 +38,7 @@ import (
 //	data/          the data directory of a single node
 //	backup/        a full backup and an increment
 //	tables/        from level 8 on, two full backups that share table files, and an increment
+//	encrypted/     from level 9 on, an encrypted full backup with table files, and an increment; backup.key decrypts it
 //	devices/USER/  the key files of each user's device
 //	exports/       exports of a conversation, a user and an encrypted conversation
 //
@@ -123,6 +124,9 @@ func readFeatures(t *testing.T, c *clustertest.Cluster, n *clustertest.Node, lev
 	if level >= fsm.Level8 {
 		reads = slices.Concat(reads, level8Reads)
 	}
+	if level >= fsm.Level9 {
+		reads = slices.Concat(reads, level9Reads)
+	}
 	for _, r := range reads {
 		text := strings.ReplaceAll(request{r.user, "GET", r.path, ""}.must(t, c, n), n.Client, "chat.example.org")
 		text = strings.ReplaceAll(text, `,"sso":true`, "") // follows from the settings, and only the recording node has the provider
@@ -158,9 +162,15 @@ func scimIssuer(t *testing.T) node.Issuer {
 // eachFeatureArchive runs a test for each release that has a features.tgz, with a fresh copy of its content in dir.
 func eachFeatureArchive(t *testing.T, test func(t *testing.T, dir string, want features)) {
 	t.Helper()
+	eachArchiveFrom(t, fsm.Level3, test)
+}
+
+// eachArchiveFrom is like [eachFeatureArchive], for the releases that support the given feature level.
+func eachArchiveFrom(t *testing.T, level fsm.Level, test func(t *testing.T, dir string, want features)) {
+	t.Helper()
 	eachStoredRelease(t, func(t *testing.T, old release) {
 		t.Helper()
-		if old.level >= fsm.Level3 {
+		if old.level >= level {
 			dir, want := unpackFeatures(t, old)
 			test(t, dir, want)
 		}
@@ -363,5 +373,8 @@ func continueFeatures(t *testing.T, c *clustertest.Cluster, n *clustertest.Node,
 	}
 	if want.level >= fsm.Level8 {
 		continueLevel8(t, c, n, want.StoppedWebhook)
+	}
+	if want.level >= fsm.Level9 {
+		continueLevel9(t, c, n)
 	}
 }

@@ -67,6 +67,9 @@ const (
 
 	// scimClient sends requests with the SCIM token of an identity provider.
 	scimClient chat.UserID = "scim"
+
+	// visitor sends requests with a confined token.
+	visitor chat.UserID = "caller"
 )
 
 // now is the value of Node.Binary that selects the current binary.
@@ -118,6 +121,8 @@ func (r request) send(t *testing.T, c *clustertest.Cluster, n *clustertest.Node,
 	case "":
 	case operator:
 		req.Header.Set("Authorization", "Bearer "+c.AdminToken(t))
+	case visitor:
+		req.Header.Set("Authorization", "Bearer "+c.VisitorToken(t, string(visitor)))
 	case scimClient:
 		req.Header.Set("Authorization", "Bearer "+scimToken)
 	default:

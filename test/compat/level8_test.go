@@ -75,22 +75,10 @@ func continueLevel8(t *testing.T, c *clustertest.Cluster, n *clustertest.Node, s
 	}
 }
 
-// eachLevel8Archive is like [eachFeatureArchive], for the releases that support feature level 8.
-func eachLevel8Archive(t *testing.T, test func(t *testing.T, dir string, want features)) {
-	t.Helper()
-	eachStoredRelease(t, func(t *testing.T, old release) {
-		t.Helper()
-		if old.level >= fsm.Level8 {
-			dir, want := unpackFeatures(t, old)
-			test(t, dir, want)
-		}
-	})
-}
-
 // TestStoredSharedDevice lets a third user register a device that two stored subscriptions share. The node must find both and remove them.
 func TestStoredSharedDevice(t *testing.T) {
 	t.Parallel()
-	eachLevel8Archive(t, func(t *testing.T, dir string, _ features) {
+	eachArchiveFrom(t, fsm.Level8, func(t *testing.T, dir string, _ features) {
 		t.Helper()
 		n := newFeatureNode(t)
 		n.config.Push.Enabled = true // it sends nothing: FCM is not configured, and the stored cluster webhook is on loopback
@@ -116,7 +104,7 @@ func TestStoredSharedDevice(t *testing.T) {
 // directly on the stored rows, because a node would send the messages once the test data is a year old.
 func TestStoredScheduledOrder(t *testing.T) {
 	t.Parallel()
-	eachLevel8Archive(t, func(t *testing.T, dir string, _ features) {
+	eachArchiveFrom(t, fsm.Level8, func(t *testing.T, dir string, _ features) {
 		t.Helper()
 		page, err := router.Ask(t.Context(), loadGroup(t, filepath.Join(dir, "data"), "kai"), user.ScheduledQuery{User: "kai"})
 		noError(t, err)
@@ -135,7 +123,7 @@ func TestStoredScheduledOrder(t *testing.T) {
 // second, which must keep the tables that it shared.
 func TestStoredTableBackups(t *testing.T) {
 	t.Parallel()
-	eachLevel8Archive(t, func(t *testing.T, dir string, want features) {
+	eachArchiveFrom(t, fsm.Level8, func(t *testing.T, dir string, want features) {
 		t.Helper()
 		repository, err := backup.Open(filepath.Join(dir, tablesBackupDir), backup.Options{})
 		noError(t, err)

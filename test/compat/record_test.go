@@ -73,6 +73,9 @@ func writeDirectories(t *testing.T, old release) {
 			if old.level >= fsm.Level8 {
 				writeLevel8(t, c, n)
 			}
+			if old.level >= fsm.Level9 {
+				writeLevel9(t, c, n)
+			}
 			if old.level >= fsm.Level4 {
 				writeLevel4(t, c, n)
 			}

@@ -160,6 +160,12 @@ func (c *Cluster) RoleToken(tb testing.TB, roles auth.Roles) string {
 	return c.mint(tb, auth.Principal{User: "on:call", Roles: roles})
 }
 
+// VisitorToken is a confined token, with which a visitor can also ask for answers by email.
+func (c *Cluster) VisitorToken(tb testing.TB, user string) string {
+	tb.Helper()
+	return c.mint(tb, auth.Principal{User: chat.UserID(user), Restricted: true, Confined: true, Scopes: auth.Read | auth.Send | auth.Email})
+}
+
 func (c *Cluster) mint(tb testing.TB, p auth.Principal) string {
 	tb.Helper()
 	token, err := c.scheme.Mint(p, time.Now(), time.Hour)

@@ -20,9 +20,9 @@ cp "$here/capture.go" fsm
 sed -i -E 's/^func \((\w+) \*\w+\) Apply\(.*\{$/&\n\tcapture(\1, payload)/' fsm/group.go
 "$go" test -count=1 -vet=off -timeout 1h -skip Alloc ./fsm/...
 # Some commands, such as those for email, are applied only by the tests of services.
-"$go" test -count=1 -vet=off -run 'Email|Verif|Reset|Import|Forget|Guest|Quota|Factor|Passkey|PushEndpoint|History|RecentSignIn' \
+"$go" test -count=1 -vet=off -run 'Email|Verif|Reset|Import|Forget|Guest|Quota|Factor|Passkey|PushEndpoint|History|RecentSignIn|Visitor|Ring' \
 	./service/account ./service/email ./service/push ./node/jobs
-"$go" test -count=1 -vet=off -run 'Link|Approv|StatedAddress|AfterARestore' ./service/account/sso ./service/account/scim ./service/incoming
+"$go" test -count=1 -vet=off -run 'Link|Approv|ResetPassword|AnotherProvider|StatedAddress|AfterARestore' ./service/account/sso ./service/account/scim ./service/incoming
 "$go" test -count=1 -vet=off ./service/scheduler ./service/usergroup
 ./record -test.run TestRecord -test.v -captured "$CAPTURED"
 install -m 644 "$CAPTURED/logs.zst" "$here/$version.zst"
