@@ -17,10 +17,9 @@ func TestVanishedClientIsDisconnected(t *testing.T) {
 		t.Fatal(err)
 	}
 	server := accept(t, l)
-	discard := unix.SockFprog{Len: 1, Filter: &unix.SockFilter{Code: unix.BPF_RET | unix.BPF_K}}
 	var filterErr error
 	err = raw.Control(func(fd uintptr) {
-		filterErr = unix.SetsockoptSockFprog(int(fd), unix.SOL_SOCKET, unix.SO_ATTACH_FILTER, &discard)
+		filterErr = unix.SetsockoptInt(int(fd), unix.IPPROTO_IP, unix.IP_MINTTL, 255) // no packet has this TTL; a socket filter would need root
 	})
 	if err := errors.Join(err, filterErr, server.SetDeadline(time.Now().Add(time.Minute))); err != nil {
 		t.Fatal(err)
