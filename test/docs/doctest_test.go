@@ -164,10 +164,10 @@ func TestMakeTargetsExist(t *testing.T) {
 	}
 }
 
-// TestReadmeNamesWhatCIRuns verifies that CI runs the README's test command.
+// TestReadmeNamesWhatCIRuns verifies that CI runs the README's test command, and not as root.
 func TestReadmeNamesWhatCIRuns(t *testing.T) {
-	if !regexp.MustCompile(`(?m)^make test `).MatchString(read(t, ".ci/run")) {
-		t.Error(".ci/run does not call make test, the test command of the README")
+	if !strings.Contains(read(t, ".ci/run"), "scripts/unprivileged.sh run make test)") {
+		t.Error(".ci/run does not call make test, the test command of the README, as an ordinary user")
 	}
 	readme := read(t, "README.md")
 	for _, want := range []string{"```sh\nmake test\n```", ".ci/run"} {

@@ -39,4 +39,5 @@ runs:
           /go/pkg/mod
           ~/.cache/go-build
           ~/.cache/chatnode
+          /var/cache/chatnode-nobody
           ~/.m2/repository

@@ -61,10 +61,10 @@ func (m *machine) awaitOutput(command, want string) {
 func TestJoinFromAnotherMachine(t *testing.T) {
 	m := newMachine(t)
 	other := *m
-	other.host, other.dir = m.otherHost, t.TempDir()
+	other.host, other.dir = m.otherHost, copyTree(t)
 	other.env = append(slices.Clip(m.env), "PATH="+other.dir+":"+os.Getenv("PATH"))
-	binary := clustertest.Binary(t)
-	if err := os.Symlink(binary, filepath.Join(other.dir, "chatnode")); err != nil {
+	binary := filepath.Join(other.dir, "chatnode") // the ordinary user may not reach the original
+	if err := clustertest.RunIn("", "install", clustertest.Binary(t), binary); err != nil {
 		t.Fatal(err)
 	}
 	first, second := m.host.Addr.String(), other.host.Addr.String()

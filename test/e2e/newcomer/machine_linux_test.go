@@ -44,33 +44,38 @@ func newMachine(t *testing.T) *machine {
 			t.Error(err)
 		}
 	})
-	m := &machine{t: t, host: lab.Hosts()[0], otherHost: lab.Hosts()[1], dir: t.TempDir()}
-	copyTree(t, m.dir)
+	m := &machine{t: t, host: lab.Hosts()[0], otherHost: lab.Hosts()[1], dir: copyTree(t)}
 	// The documented curl commands exit with status 0 after an HTTP error, unless a .curlrc changes that.
-	curlHome := t.TempDir()
-	if err := os.WriteFile(filepath.Join(curlHome, ".curlrc"), []byte("fail-with-body\nnoproxy = *\n"), 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(m.dir, ".curlrc"), []byte("fail-with-body\nnoproxy = *\n"), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	m.env = slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "CHATNODE_") })
-	m.env = append(m.env, "CURL_HOME="+curlHome)
+	m.env = append(m.env, "CURL_HOME="+m.dir)
 	return m
 }
 
-// copyTree copies the source tree without the files that a fresh clone does not have.
-func copyTree(t *testing.T, to string) {
+// copyTree returns a copy of the source tree that belongs to an ordinary user.
+func copyTree(t *testing.T) string {
 	t.Helper()
-	const script = `tar -c --exclude=./.git --exclude=./bin --exclude=./data --exclude=./dist --exclude=node_modules . | tar -x -C "$0"`
-	cmd := exec.CommandContext(t.Context(), "bash", "-o", "pipefail", "-c", script, to)
-	cmd.Dir = root
-	if out, err := cmd.CombinedOutput(); err != nil {
-		t.Fatalf("copy the source tree: %v\n%s", err, out)
+	cmd := exec.CommandContext(t.Context(), root+"/scripts/unprivileged.sh", "copy")
+	cmd.Stderr = t.Output()
+	out, err := cmd.Output()
+	if err != nil {
+		t.Fatalf("copy the source tree: %v", err)
 	}
+	dir := strings.TrimSpace(string(out))
+	t.Cleanup(func() {
+		if err := os.RemoveAll(dir); err != nil {
+			t.Error(err)
+		}
+	})
+	return dir
 }
 
-// start runs a shell block in its own process group, which is killed when the test ends.
+// start runs a shell block as an ordinary user in its own process group, which is killed when the test ends.
 func (m *machine) start(block string) (*exec.Cmd, io.Reader) {
 	m.t.Helper()
-	cmd := exec.Command("ip", "netns", "exec", m.host.Name, "bash", "-euo", "pipefail", "-c", block)
+	cmd := exec.Command("ip", "netns", "exec", m.host.Name, "scripts/unprivileged.sh", "run", "bash", "-euo", "pipefail", "-c", block)
 	cmd.Dir, cmd.Env, cmd.SysProcAttr = m.dir, m.env, &syscall.SysProcAttr{Setpgid: true}
 	output, err := cmd.StdoutPipe()
 	if err != nil {
