@@ -25,6 +25,9 @@ func (c Claims) find(name string) any {
 	return nil
 }
 
+// Has reports whether a claim is present, even if it is an empty list.
+func (c Claims) Has(name string) bool { return c.find(name) != nil }
+
 // Text returns a string claim, or "" if the claim is missing or has another type.
 func (c Claims) Text(name string) string {
 	s, _ := c.find(name).(string)

@@ -108,6 +108,19 @@ func (p *Provider) VerifyLogout(token string, now time.Time) (Claims, error) {
 	return nil, fmt.Errorf("invalid logout token: %w", err)
 }
 
+// UserInfo returns the claims from the UserInfo endpoint. The caller must check whose they are.
+func (p *Provider) UserInfo(ctx context.Context, accessToken string) (all Claims, err error) {
+	d, err := p.discover(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if d.UserInfo == "" {
+		return nil, errors.New("the identity provider has no UserInfo endpoint")
+	}
+	err = p.get(ctx, d.UserInfo, accessToken, &all)
+	return all, err
+}
+
 // WithUserInfo returns the claims of an ID token, supplemented with the claims from the UserInfo endpoint.
 func (p *Provider) WithUserInfo(ctx context.Context, id Claims, accessToken string) (Claims, error) {
 	d, err := p.discover(ctx)

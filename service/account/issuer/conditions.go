@@ -17,7 +17,7 @@ import (
 //
 // Either reading makes a user a guest. The settings that grant access use only one, the trimmed reading if it exists, so that nobody
 // gains access by creating a group with the other name. No value is ever a pattern or a list. A condition that silently never matches can
-// make every contractor a member, so the operator is warned about each item that may not mean what it seems to.
+// make every contractor a member, so an item of `guest_claims` that looks like either is an error.
 
 const quotes = `"'“”„‘’`
 
@@ -131,9 +131,6 @@ func (c Config) Guests() oidc.AnyOf {
 		if one.hasTwoReadings() {
 			all[claim] = append(all[claim], one.literal.value)
 		}
-		if bare := (claimValue{strings.TrimSpace(claim), strings.TrimSpace(one.literal.value)}); one.err != nil && bare != one.literal {
-			all[bare.claim] = append(all[bare.claim], bare.value) // as in "groups = *Contractors"
-		}
 	}
 	return all
 }
@@ -165,18 +162,27 @@ func (c Config) Required() oidc.Required {
 	return all
 }
 
-// Warnings describes the items of `guest_claims` and `require` that may not mean what they seem to. Each warning begins with the name of
-// its setting. A pattern or a list in `require` gets none, because it admits nobody, which the operator notices at once.
-func (c Config) Warnings() (all []error) {
-	warn := func(format string, args ...any) { all = append(all, fmt.Errorf(format, args...)) }
+// checkGuestClaims returns an error for each item of `guest_claims` that is unlikely to match the people whom it was meant for.
+func (c Config) checkGuestClaims() (errs []error) {
 	for _, one := range parseConditions(c.GuestClaims) {
 		switch doubt := one.doubt(); {
 		case errors.Is(doubt, errSplitLDAP):
-			warn(`guest_claims: %s %w, so that group's members are not guests: put the whole list item in quotes, as in ["groups=CN=a,OU=b"]`, one.item, doubt)
+			errs = append(errs, fmt.Errorf("guest_claims: %s %w, so that group's members would not be guests: "+
+				`put the whole list item in quotes, as in ["groups=CN=a,OU=b"]`, one.item, doubt))
 		case doubt != nil:
-			warn("guest_claims: %s %w, but only this exact name makes a guest: write a list item for each group, or write %s if it is one name",
-				one.item, doubt, one.trimmed)
-		case one.hasTwoReadings():
+			errs = append(errs, fmt.Errorf("guest_claims: %s %w, but only this exact name would make a guest: "+
+				"write a list item for each group, or write %s if it is one name", one.item, doubt, one.trimmed))
+		}
+	}
+	return errs
+}
+
+// Warnings describes the items of `guest_claims` and `require` that have two readings. Each warning begins with the name of its setting.
+// A pattern or a list in `require` gets none, because it admits nobody, which the operator notices at once.
+func (c Config) Warnings() (all []error) {
+	warn := func(format string, args ...any) { all = append(all, fmt.Errorf(format, args...)) }
+	for _, one := range parseConditions(c.GuestClaims) {
+		if one.hasTwoReadings() {
 			warn("guest_claims: %s makes a guest of whoever has this name with or without the quotes or spaces around it: write either %s or %s",
 				one.item, one.trimmed, one.literal)
 		}

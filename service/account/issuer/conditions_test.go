@@ -57,23 +57,25 @@ var readings = []struct {
 	{"agency\u200b", "agency", "Berlin", true},
 }
 
-// An operator upgrades with a value that 0.7.0 or 0.8.0 accepted. The node starts, the groups of both readings are guests, and a doubtful
-// value gets a warning whose advice works.
+// An operator upgrades with a value that 0.7.0 or 0.8.0 accepted. The groups of both readings are guests. A value that looks like a
+// pattern or a list prevents the start, and one with two readings gets a warning. Both have advice that works.
 func TestGuestClaimsKeepBothReadings(t *testing.T) {
 	t.Parallel()
 	advice := regexp.MustCompile(`"groups"=(".*?")(?: or | if it|$)`)
 	for _, r := range readings {
 		item := "groups=" + r.value
 		c := issuer.Config{Issuer: "https://id.example.org", GuestClaims: []string{item}}
-		if errs := c.Validate(issuer.Environment{SSO: true}); len(errs) > 0 {
-			t.Errorf("%s prevents the start: %v", item, errs)
+		errs := c.Validate(issuer.Environment{SSO: true})
+		hasTwoReadings := r.in080 != "" && r.in080 != r.value
+		if want := r.warned && !hasTwoReadings; (len(errs) > 0) != want {
+			t.Errorf("%s should prevent the start: %t, but the errors are %v", item, want, errs)
 		}
 		for group, want := range map[string]bool{r.value: true, r.in080: r.in080 != "", r.other: false} {
 			if group != "" && isGuest(t, c, memberOf(group)) != want {
 				t.Errorf("%s: want a member of %q to be a guest: %t", item, group, want)
 			}
 		}
-		warnings := c.Warnings()
+		warnings := slices.Concat(errs, c.Warnings())
 		if !r.warned {
 			if len(warnings) > 0 {
 				t.Errorf("%s: got the warnings %v", item, warnings)
@@ -85,11 +87,11 @@ func TestGuestClaimsKeepBothReadings(t *testing.T) {
 		if !strings.Contains(warning, item) || len(spellings) == 0 {
 			t.Errorf("%s: the warning lacks the value or a better spelling: %s", item, warning)
 		}
-		var advised issuer.Config
+		advised := issuer.Config{Issuer: c.Issuer}
 		for _, spelling := range spellings {
 			advised.GuestClaims = append(advised.GuestClaims, `"groups"=`+spelling[1])
 		}
-		if len(advised.Warnings()) > 0 || !isGuest(t, advised, memberOf(r.value)) {
+		if len(advised.Warnings())+len(advised.Validate(issuer.Environment{SSO: true})) > 0 || !isGuest(t, advised, memberOf(r.value)) {
 			t.Errorf("%s: the advice %q does not work: %v", item, advised.GuestClaims, advised.Warnings())
 		}
 	}
@@ -134,18 +136,17 @@ func TestListsOfConditions(t *testing.T) {
 	for want, lists := range map[string][][]string{
 		"guest admitted": {
 			{" groups = agency "}, {"'groups=agency'"}, {`"groups"="agency"`}, {"groups=x", "groups=agency"}, {`"My Groups"=temps`},
+			{`"https://example.org/kind"="auth0|7"`},
 		},
-		"guest admitted warned": {
-			{"hd=Example.org"}, {"external=True"}, {"https://example.org/kind=auth0|7"}, {"groups=x,agency", "groups=agency"}, {"My Groups=temps"},
-		},
-		"guest":        {{"Groups=AGENCY"}, {"groups=partners"}, {"roles=b"}, {"Realm.Roles=X"}},
-		"guest warned": {{"groups=*x", `groups="agency"`}},
-		"":             {{"groups=Sales"}, {"team=agency"}, {`"groups"="x, agency"`}},
-		"warned": {
+		"guest admitted warned": {{"hd=Example.org"}, {"external=True"}},
+		"guest":                 {{"Groups=AGENCY"}, {"groups=partners"}, {"roles=b"}, {"Realm.Roles=X"}},
+		"":                      {{"groups=Sales"}, {"team=agency"}, {`"groups"="x, agency"`}},
+		"invalid": {
+			{"agency"}, {"groups: agency"}, {"groups="}, {"groups=x", "agency"},
 			{"groups=x,agency"}, {"groups=[agency]"}, {`groups=["x", "agency"]`}, {"groups= "}, {"groups=x,groups=agency"}, {`groups="agency`},
 			{"[groups=agency]"}, {"groups==agency"}, {"groups!=staff"}, {"groups=x acct=1"}, {"groups=CN=Temps", "OU=Groups"}, {"groups=CN=T*,OU=Groups"},
+			{"https://example.org/kind=auth0|7"}, {"groups=x,agency", "groups=agency"}, {"My Groups=temps"}, {"groups=*x", `groups="agency"`},
 		},
-		"invalid": {{"agency"}, {"groups: agency"}, {"groups="}, {"groups=x", "agency"}},
 	} {
 		for _, list := range lists {
 			c := issuer.Config{Issuer: "https://id.example.org", Require: list, GuestClaims: list}

@@ -106,6 +106,8 @@ func (c Config) Validate(env Environment) (errs []error) {
 	}
 	if _, err := ParsePairs("guest_claims", c.GuestClaims); err != nil {
 		errs = append(errs, err)
+	} else {
+		errs = append(errs, c.checkGuestClaims()...)
 	}
 	if err := c.validateKeys(env.Insecure); err != nil {
 		errs = append(errs, err)

@@ -1,9 +1,11 @@
 package sso
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"strings"
 	"sync"
 	"time"
@@ -271,8 +273,10 @@ func (s *Service) review(ctx context.Context, p *provider, u chat.UserID, link u
 	if len(p.Require)+len(p.AdminGroups)+len(p.Guests) == 0 {
 		return
 	}
-	if tokens.ID == "" {
-		s.warnIncomplete(p, "a token refresh returned no ID token, so the settings admin_groups, guest_claims and require are checked only at sign-in")
+	if tokens.ID == "" { // OpenID Connect makes it optional for a refresh
+		if err := s.reviewUserInfo(ctx, p, u, link, tokens.Access); err != nil {
+			s.warnIncomplete(p, "failed to check the groups of a user, for whom a token refresh returned no ID token: "+err.Error())
+		}
 		return
 	}
 	claims, err := p.client.VerifyID(tokens.ID, "", s.deps.Now())
@@ -288,12 +292,41 @@ func (s *Service) review(ctx context.Context, p *provider, u chat.UserID, link u
 		s.warnIncomplete(p, "failed to check the groups of a user: "+err.Error())
 		return
 	}
-	if unfit := p.Require.Admit(claims); unfit != nil { // first, because a demotion can end the sign-ins by which EndLinked finds the user
-		_, err = s.deps.Accounts.EndLinked(ctx, link.Subject, user.Ineligible)
+	s.revoke(ctx, p, u, link, claims, p.Require, was.Admin)
+}
+
+// reviewUserInfo is [Service.review] without an ID token. It draws no conclusion from a missing claim, because a provider may put that only
+// into ID tokens, and the user would then be signed out at every check.
+func (s *Service) reviewUserInfo(ctx context.Context, p *provider, u chat.UserID, link user.Link, accessToken string) error {
+	claims, err := p.client.UserInfo(ctx, accessToken)
+	if err != nil {
+		return err
+	}
+	if !bytes.Equal(p.linkName("sub", claims), link.Subject) {
+		return errors.New("the UserInfo endpoint returned a different user")
+	}
+	was, err := s.deps.Accounts.Identity(ctx, u)
+	if err != nil {
+		return err
+	}
+	required := maps.Clone(p.Require)
+	maps.DeleteFunc(required, func(name string, _ []string) bool { return !claims.Has(name) })
+	knowsGroups := claims.Has(p.GroupsClaim)
+	s.revoke(ctx, p, u, link, claims, required, was.Admin && knowsGroups)
+	if len(required) < len(p.Require) || was.Admin && !knowsGroups {
+		return errors.New("the UserInfo endpoint omits a claim of admin_groups or require, which is therefore checked only at sign-in")
+	}
+	return nil
+}
+
+// revoke takes from a user what the claims do not justify. It demotes them only if mayDemote is set.
+func (s *Service) revoke(ctx context.Context, p *provider, u chat.UserID, link user.Link, claims oidc.Claims, required oidc.Required, mayDemote bool) {
+	if unfit := required.Admit(claims); unfit != nil { // first, because a demotion can end the sign-ins by which EndLinked finds the user
+		_, err := s.deps.Accounts.EndLinked(ctx, link.Subject, user.Ineligible)
 		s.deps.Log.InfoContext(ctx, "a user no longer meets the requirements for SSO sign-in", "user", u, "reason", unfit.Error(), "err", err)
 	}
-	if was.Admin && !claims.HasAny(p.GroupsClaim, p.AdminGroups...) {
-		err = s.deps.Accounts.Provision(ctx, u, account.ExternalProfile{Admin: new(false)})
+	if mayDemote && !claims.HasAny(p.GroupsClaim, p.AdminGroups...) {
+		err := s.deps.Accounts.Provision(ctx, u, account.ExternalProfile{Admin: new(false)})
 		s.deps.Log.InfoContext(ctx, "an administrator is no longer in admin_groups and must sign in again", "user", u, "err", err)
 	}
 	if guest, _ := p.Guests.Match(claims); guest {

@@ -197,6 +197,28 @@ func TestGroupsAreFollowed(t *testing.T) {
 	o.wantSessions("staff:ann", 1)
 }
 
+// TestGroupsAreFollowedWithoutIDTokens changes a user's groups at a provider whose refreshes return no ID token.
+func TestGroupsAreFollowedWithoutIDTokens(t *testing.T) {
+	t.Parallel()
+	o, idp := withProvider(t, func(p *sso.Provider) {
+		p.AdminGroups, p.Require = []string{"it"}, map[string][]string{"groups": {"chat"}}
+	})
+	idp.Imitate(t, ssotest.Behavior{OmitsIDToken: true})
+	idp.Set("ann", ssotest.Claims{"groups": []string{"it", "chat"}})
+	o.wantPerson(o.signIn("ann"), person{Admin: true})
+	o.checkFor("check_passed", 2)
+	idp.Set("ann", ssotest.Claims{}) // as if the claim were only in ID tokens
+	o.checkFor("check_passed", 2)
+	o.wantSessions("staff:ann", 1)
+	o.wantLog("checked only at sign-in")
+
+	idp.Set("ann", ssotest.Claims{"groups": []string{"chat"}})
+	o.checkUntil("the administrator's session ends", func() bool { return o.sessions("staff:ann") == 0 })
+	o.wantPerson(o.signIn("ann"), person{})
+	idp.Set("ann", ssotest.Claims{"groups": []string{}})
+	o.checkUntil("ann is out", func() bool { return o.sessions("staff:ann") == 0 })
+}
+
 func TestBackChannelLogout(t *testing.T) {
 	t.Parallel()
 	o, idp := withProvider(t, nil)

@@ -3,6 +3,7 @@ package ssotest
 import (
 	"encoding/json"
 	"net/http"
+	"net/http/httptest"
 	"strings"
 
 	"github.com/go-jose/go-jose/v4"
@@ -22,6 +23,7 @@ type Behavior struct {
 	Removed          Response // the response to the refresh token of a disabled user; the default is invalid_grant
 	RefreshesRemoved bool     // a disabled user can still refresh, but UserInfo returns no claims for them
 	Superseded       Response // if set, each user has only one refresh token, and older ones get this response
+	OmitsIDToken     bool     // a refresh returns no ID token
 	NeedsConsent     bool     // the scope offline_access is ignored without prompt=consent
 	RejectsConsent   bool     // prompt=consent blocks the sign-in until an administrator approves it
 }
@@ -74,6 +76,18 @@ func (s *store) imitate(w http.ResponseWriter, r *http.Request) bool {
 		return true
 	}
 	return s.disabled[grant.GetSubject()] && s.behavior.Removed.write(w)
+}
+
+// withoutIDToken copies the response to a token request, except for its ID token.
+func withoutIDToken(w http.ResponseWriter, r *http.Request, provider http.Handler) {
+	recorded := httptest.NewRecorder()
+	provider.ServeHTTP(recorded, r)
+	var fields map[string]any
+	_ = json.Unmarshal(recorded.Body.Bytes(), &fields) // the token endpoint always returns JSON
+	delete(fields, "id_token")
+	w.Header().Set("Content-Type", "application/json")
+	w.WriteHeader(recorded.Code)
+	_ = json.NewEncoder(w).Encode(fields) // the client has disconnected
 }
 
 // write sends the response, and reports false if there is none.

@@ -118,7 +118,11 @@ func (p *Provider) serve(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "down for maintenance", http.StatusServiceUnavailable)
 		return
 	}
-	if !p.store.imitate(w, r) {
+	switch {
+	case p.store.imitate(w, r):
+	case p.store.behavior.OmitsIDToken && r.PostFormValue("grant_type") == "refresh_token":
+		withoutIDToken(w, r, p.Mux)
+	default:
 		p.Mux.ServeHTTP(w, r)
 	}
 }
