@@ -17,6 +17,7 @@ import (
 	"github.com/spf13/pflag"
 	"github.com/spf13/viper"
 
+	"github.com/chatnode/chatnode/internal/spelling"
 	"github.com/chatnode/chatnode/internal/textfile"
 )
 
@@ -65,9 +66,10 @@ func Load[T any](flags *pflag.FlagSet, src Source, into *T) (out Loaded, err err
 	}
 	// The environment is applied by hand, from the list given: viper would
 	// read the process's own, which a test cannot set in parallel.
-	env, warnings := environment(src, settings)
+	env, unknown := environment(src, settings)
+	isSet := func(s Value) bool { _, inEnv := env[s.Key]; return inEnv || flags.Changed(s.Flag) }
+	warnings, invalid := judgeUnknown(src.EnvPrefix, unknown, settings, isSet)
 	out.Warnings = append(warnings, hidden(src, out.File)...)
-	var invalid []error
 	for _, s := range settings {
 		if f := flags.Lookup(s.Flag); f != nil {
 			_ = v.BindPFlag(s.Key, f) // fails only for nil
@@ -173,15 +175,15 @@ func unseen(v *viper.Viper, path, key string) error {
 	return nil
 }
 
-// environment gives the values of the keys that the environment sets, and a
-// warning for each variable with the prefix that is no key.
+// environment gives the values of the keys that the environment sets, and the
+// names of the variables with the prefix that are no keys.
 func environment(src Source, settings []Value) (map[string]string, []string) {
 	byName := make(map[string]string)
 	for _, s := range settings {
 		byName[EnvName(src.EnvPrefix, s.Key)] = s.Key
 	}
 	values := make(map[string]string)
-	var warnings []string
+	var unknown []string
 	for _, line := range src.Environ {
 		name, value, ok := strings.Cut(line, "=")
 		if !ok || !strings.HasPrefix(name, src.EnvPrefix+"_") {
@@ -190,11 +192,29 @@ func environment(src Source, settings []Value) (map[string]string, []string) {
 		if key, known := byName[name]; known {
 			values[key] = value
 		} else if !slices.Contains(src.Others, name) {
-			warnings = append(warnings, "ignoring the environment variable "+name+": it does not match any setting")
+			unknown = append(unknown, name)
 		}
 	}
-	slices.Sort(warnings)
-	return values, warnings
+	slices.Sort(unknown)
+	return values, unknown
+}
+
+// judgeUnknown returns an error for each unknown variable that seems to be meant for a setting, because ignoring it could leave a
+// protection off. The others only get a warning: Kubernetes sets such variables, and a script may pass its own one on to the setting.
+func judgeUnknown(prefix string, names []string, settings []Value, isSet func(Value) bool) (warnings []string, errs []error) {
+	for _, name := range names {
+		word := strings.TrimPrefix(name, prefix+"_")
+		i := slices.IndexFunc(settings, func(s Value) bool {
+			return spelling.Resembles(word, strings.ReplaceAll(s.Key, ".", "_")) || s.Flag != "" && spelling.Resembles(word, s.Flag)
+		})
+		if i >= 0 && !isSet(settings[i]) {
+			errs = append(errs, fmt.Errorf("the environment variable %s does not match any setting: rename it to %s, or unset it",
+				name, EnvName(prefix, settings[i].Key)))
+			continue
+		}
+		warnings = append(warnings, "ignoring the environment variable "+name+": it does not match any setting")
+	}
+	return warnings, errs
 }
 
 // EnvName returns the name of the environment variable for a key, such as CHATNODE_LOG_LEVEL for log.level.
