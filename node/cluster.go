@@ -2,9 +2,11 @@ package node
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"sync"
 
+	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/node/membership"
@@ -20,7 +22,7 @@ func (n *Node) memberDeps() membership.Deps {
 		Secret: n.secrets.KeyID, Wakeup: n.agentWake, Logger: n.log, Network: n.how.Machine.Network,
 		Node: shard.Node{ID: n.self, Client: n.addrs.Client, Peer: n.addrs.Peer, Zone: n.cfg.Zone, State: shard.Active, Level: uint32(fsm.LevelMax)},
 		Keys: n.certs.Keyring, CertificateLife: n.cfg.TLS.PeerLife, Prover: n.secrets.Prover, JoinTokens: n.cfg.Cluster.joinToken,
-		RuledOut: []string{n.how.MovedFrom, n.addrs.Client, n.addrs.Debug},
+		RuledOut: []string{n.how.MovedFrom, n.addrs.Client, n.addrs.Debug}, AllowsPlaintext: n.cfg.allowsPlaintextPeer,
 	}
 }
 
@@ -45,17 +47,18 @@ func (n *Node) resolveCluster(ctx context.Context, bootstrapper *membership.Boot
 	if auto {
 		n.self = shard.NodeID(hostName())
 	}
+	if id, known := n.dir.Identity(); n.how.Dev && known && id.Node != n.self {
+		return membership.Membership{}, chat.E("start", chat.WrongClust, fmt.Sprintf(
+			"the data directory %s belongs to node %q, whose cluster chatnode dev would open to everyone: run that node with chatnode start, "+
+				"or use another directory (if chatnode dev has created this one, repeat its --node-id)", n.dir.Path(), id.Node), nil)
+	}
 	deps := n.memberDeps()
 	deps.Waiting = func(cause error) { n.waitFor("this node is trying to join the cluster", cause) }
 	m, err := membership.Resolve(ctx, deps, membership.Config{
-		AnyID: n.how.AnyID || auto, AutoID: auto, Bootstrapper: bootstrapper, Attended: n.how.Attended,
+		AnyID: (n.how.AnyID || auto) && !n.how.Dev, AutoID: auto, Bootstrapper: bootstrapper, Attended: n.how.Attended,
 		Bootstrap: n.how.Bootstrap, JoinPeers: n.how.JoinPeers, JoinTimeout: c.JoinTimeout, Abandon: datadir.ClusterIn(c.Abandon),
 		Groups: c.Groups, HasToken: c.JoinToken != "" || c.JoinTokenFile != "", Tokens: c.joinToken, Unfit: unfit,
 		NewTLS: n.cfg.TLS.PeerAuto, Exposed: n.cfg.exposedPeer(),
-		// A node that starts with an empty data directory and waits for its peers joins whichever cluster it finds. The setting
-		// `insecure` alone does not allow joining without TLS, because the operator may have intended it only for the client
-		// port.
-		OnlyTLS: len(n.how.JoinPeers) == 0 && n.cfg.TLS.PeerAuto && !loopback(n.cfg.Listen.Peer),
 	})
 	n.self, n.founding = m.Node, m.Plan != nil
 	id, _ := n.dir.Identity()

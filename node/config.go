@@ -208,6 +208,7 @@ func Default() Config {
 		Email:     email.DefaultConfig(),
 		Previews:  linkpreview.DefaultConfig(),
 		Private:   Private{Allow: "no"},
+		Limits:    Limits{GuestWrites: 10},
 		Reports:   Reports{Conv: "chatnode:reports"},
 		Search:    search.DefaultConfig(),
 		Changes:   changestream.DefaultConfig(),
@@ -373,6 +374,12 @@ func (c Config) exposed(port, addr, cert, keys string) error {
 // exposedPeer refuses a peer port beyond loopback in a cluster that makes no certificates.
 func (c Config) exposedPeer() error {
 	return c.exposed("peer", c.Listen.Peer, c.TLS.PeerCert, "tls.peer_cert, tls.peer_key and tls.peer_ca (this cluster does not issue its own certificates)")
+}
+
+// allowsPlaintextPeer reports whether a new node or front-end may trust a peer that responds without TLS, which anyone on the network could
+// have done. The setting `insecure` is not enough, because every node behind a proxy has it for its client port.
+func (c Config) allowsPlaintextPeer(addr string) bool {
+	return !c.TLS.PeerAuto || loopback(addr) && loopback(c.Listen.Peer)
 }
 
 // reachable refuses to tell others an address that stands for all of a machine's:

@@ -388,6 +388,19 @@ func TestNoWayDown(t *testing.T) {
 	if _, err := enrolled(t, open(joining(first, "n2", n1.JoinToken())), via(n1.addrs.Peer)); err == nil || !strings.Contains(err.Error(), "certs enable") {
 		t.Errorf("a join at a cluster without TLS: %v", err)
 	}
+	_, port, _ := net.SplitHostPort(n1.addrs.Peer)
+	remote := net.JoinHostPort("LOCALHOST", port)
+	newcomer := joining(first, "n2", n1.JoinToken())
+	newcomer.TLS.PeerAuto, newcomer.Insecure = true, true
+	if _, err := enrolled(t, newcomer, via(remote)); !strings.Contains(fmt.Sprint(err), "--tls-peer-auto=false") {
+		t.Errorf("a join at a remote peer without TLS: %v", err)
+	}
+	newcomer.DataDir, newcomer.Cluster.JoinTimeout = "", 2*time.Second
+	_, err := NewFrontend(t.Context(), newcomer, Options{Peers: []string{remote}}, slog.New(slog.DiscardHandler))
+	if !strings.Contains(fmt.Sprint(err), "--tls-peer-auto=false") {
+		t.Errorf("a front-end of a remote peer without TLS: %v", err)
+	}
+	startFrontend(t, first, remote)
 	halt(t, n1)
 	if _, err := enrolled(t, open(first), Options{}); err == nil || !strings.Contains(err.Error(), "--insecure") {
 		t.Errorf("a member of a cluster without TLS: %v", err)

@@ -145,7 +145,7 @@ func (f *Frontend) attach(ctx context.Context) (err error) {
 	f.attached, err = membership.Attach(ctx, membership.Deps{
 		Clock: f.clock,
 		Dir:   f.dir, Peers: f.how.Peers, Dial: f.certs.Dialer(peer.ALPN), TLS: f.certs.PeerTLS() != nil, Keys: f.certs.Keyring, Logger: f.log,
-		Network: f.how.Machine.Network,
+		Network: f.how.Machine.Network, AllowsPlaintext: f.cfg.allowsPlaintextPeer,
 		Node:    shard.Node{ID: f.self, Client: f.addrs.Client, Zone: f.cfg.Zone, Level: uint32(fsm.LevelMax)},
 		Waiting: func(cause error) { f.waitFor(attaching, cause) },
 	}, &id, f.cfg.Cluster.JoinTimeout, f.fatal)

@@ -51,7 +51,7 @@ func TestRefusedDevLeavesNoSecret(t *testing.T) {
 			tt.change(&c)
 			ctx, cancel := context.WithTimeout(t.Context(), patience)
 			defer cancel()
-			n, err := New(ctx, c, Options{Bootstrap: true, Dev: true}, slog.New(slog.DiscardHandler))
+			n, err := New(ctx, c, Options{Bootstrap: true, Dev: true, AnyID: true}, slog.New(slog.DiscardHandler))
 			if err == nil {
 				_ = n.Stop(ctx)
 				t.Fatal("it started")

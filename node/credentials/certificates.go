@@ -32,7 +32,7 @@ type TLSConfig struct {
 	PeerKey    string `json:"peer_key" help:"PEM private key file for tls.peer_cert"`
 	PeerCA     string `json:"peer_ca" help:"PEM file with the CA certificates that verify other nodes"`
 
-	PeerAuto bool          `json:"peer_auto" help:"let a new cluster issue its own peer certificates, unless tls.peer_cert is set"`
+	PeerAuto bool          `json:"peer_auto" help:"use peer certificates from the cluster, unless tls.peer_cert is set; false creates or joins one without TLS"`
 	PeerLife time.Duration `json:"peer_life" help:"validity period of automatically issued peer certificates"`
 }
 

@@ -20,7 +20,11 @@ func (a *Attached) attachAt(ctx context.Context, addr string) (*shard.Map, error
 		if !errors.Is(err, peer.ErrPlain) {
 			return got.Map, err
 		}
-		if m := a.Map(); m != nil && m.Trust.Mode == shard.TLSRequired {
+		switch m := a.Map(); {
+		case m == nil && !a.AllowsPlaintext(addr): // not a permanent error, because the operator may be about to enable TLS
+			return nil, chat.E("attach", chat.Unavailable, "the cluster does not use TLS between nodes: enable it with chatnode cluster certs enable, or, "+
+				"on a trusted private network, start this front-end with --tls-peer-auto=false", nil)
+		case m != nil && m.Trust.Mode == shard.TLSRequired:
 			return nil, chat.E("attach", chat.WrongClust,
 				"the peer does not use TLS, but this front-end's cluster "+m.Cluster+" requires it: "+
 					"correct --peer or use another data directory", nil)

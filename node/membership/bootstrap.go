@@ -42,6 +42,9 @@ type Deps struct {
 	// the operator has confirmed with --moved-from.
 	RuledOut []string
 
+	// AllowsPlaintext reports whether a process that has Keys, but no cluster yet, may trust a peer that responds without TLS.
+	AllowsPlaintext func(addr string) bool
+
 	Keys            *certs.Keyring           // cluster-issued certificates; nil with operator-supplied ones
 	CertificateLife time.Duration            // validity of the certificates that this node signs
 	Prover          func() peer.Prover       // proves knowledge of the auth secret
@@ -79,7 +82,6 @@ type Config struct {
 	Unfit        error                    // if set, explains why the auth secret is too weak for a new cluster
 	NewTLS       bool                     // a new cluster issues certificates for its nodes
 	Exposed      error                    // if set, explains why the peer port requires TLS
-	OnlyTLS      bool                     // never join a cluster without TLS, even if Exposed is nil
 }
 
 // Membership is the result of [Resolve].

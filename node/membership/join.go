@@ -92,7 +92,7 @@ func (r *resolver) joinAt(ctx context.Context, addr string, own shard.Node, toke
 		if got, err = r.enrolByToken(ctx, addr, own, token); !errors.Is(err, peer.ErrPlain) {
 			return got, err
 		}
-		if r.Exposed != nil || r.OnlyTLS {
+		if !r.AllowsPlaintext(addr) {
 			return got, chat.E("join", chat.Invalid, "the cluster does not use TLS between nodes: enable it with chatnode certs enable, or, "+
 				"on a trusted private network, start this node with --insecure and --tls-peer-auto=false", nil)
 		}

@@ -65,6 +65,7 @@ func startOn(t *testing.T, machine node.Machine, settings ...func(*node.Config))
 	cfg.Listen = node.Listen{Client: "127.0.0.1:0", Peer: "127.0.0.1:0"}
 	cfg.Auth.Secret, cfg.Calls.Listen = secret, "127.0.0.1:0"
 	cfg.Storage.ReserveBytes, cfg.Cluster.Groups, cfg.Cluster.Replicas = 1<<20, 2, 1
+	cfg.Limits.GuestWrites = 0 // the tests try every route as a guest, much faster than a person
 	for _, set := range settings {
 		set(&cfg)
 	}

@@ -15,12 +15,15 @@ const envPrefix = "CHATNODE"
 
 // LoadConfig loads a node's configuration from flags, the environment and the configuration file.
 func (a *App) LoadConfig(cmd *cobra.Command) (node.Config, config.Loaded, error) {
-	cfg := node.Default()
+	cfg, search := node.Default(), a.configFiles()
+	if cmd.Name() == "dev" { // a file that happens to be there may name a production cluster's directory, addresses or bucket
+		search = nil
+	}
 	loaded, err := config.Load(cmd.Flags(), config.Source{
 		EnvPrefix: envPrefix,
 		Environ:   a.Environ,
 		File:      cmp.Or(FlagText(cmd, "config"), a.Env(envPrefix+"_CONFIG")),
-		Search:    a.configFiles(),
+		Search:    search,
 		Others:    []string{envPrefix + "_CONFIG", envPrefix + "_ADDR", envPrefix + "_TOKEN", envPrefix + "_USER", envPrefix + "_DEVICE_DIR"},
 	}, &cfg)
 	cfg.OnThisHost()

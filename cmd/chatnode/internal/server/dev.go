@@ -21,7 +21,9 @@ users ann and bob. Anyone who can reach the node can create an account, and call
 encrypted conversations are enabled. Do not use this command in production.
 
 Without --data-dir, the data is stored in a temporary directory that is deleted when the node
-stops. If you provide no auth secret, the node generates one and stores it in the data directory.`,
+stops. If you provide no auth secret, the node generates one and stores it in the data directory.
+It refuses the data directory of any other node, and reads a configuration file only if --config
+or CHATNODE_CONFIG names one.`,
 		Example: `  # Run a temporary node at http://127.0.0.1:7400
   chatnode dev
 
@@ -44,6 +46,7 @@ stops. If you provide no auth secret, the node generates one and stores it in th
 	def.Memory.HugePages = false // a dev node is mostly idle, and shares the machine's memory with other programs
 	nodeFlags(cmd.Flags(), def)
 	cmd.Flags().Lookup("peer").Hidden = true
+	cmd.Flags().Lookup("config").Usage = "configuration file (default: none)"
 	showCommonFlags(cmd, "data-dir", "listen-client", "listen-peer", "insecure", "origins", "auth-secret-file", "auth-registration",
 		"tls-client-cert", "tls-client-key", "config", "log-level")
 	return cmd

@@ -16,7 +16,7 @@ func nodeFlags(fs *pflag.FlagSet, def node.Config) {
 }
 
 // nodeOnly matches the keys of settings that do not apply to a front-end.
-var nodeOnly = regexp.MustCompile(`^(storage|raft|search)\.|^cluster\.(groups|replicas|join_token)|^tls\.peer_(auto|life)$|\.peer$`)
+var nodeOnly = regexp.MustCompile(`^(storage|raft|search)\.|^cluster\.(groups|replicas|join_token)|^tls\.peer_life$|\.peer$`)
 
 // frontendFlags declares the flags that front-ends share with nodes.
 func frontendFlags(fs *pflag.FlagSet, def node.Config) {

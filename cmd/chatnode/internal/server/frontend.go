@@ -46,6 +46,7 @@ the nodes.`,
 		"node-id":       "ID of this front-end (default: randomly generated at each start)",
 		"data-dir":      "directory in which the front-end stores the nodes' addresses, and its own address for local commands (default: none)",
 		"zone":          "availability zone of this front-end; redirected clients prefer front-ends in the same zone",
+		"tls-peer-auto": "expect certificates from the cluster; false also trusts nodes that respond without TLS",
 		"tls-peer-cert": "client certificate that this front-end presents to nodes",
 	} {
 		cmd.Flags().Lookup(name).Usage = usage
