@@ -7,13 +7,15 @@ import (
 	"strings"
 	"time"
 
+	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/service/backup"
 )
 
-// This file warns of a backup that may not have the history that the operator expects. Restoring it can be intended, so nothing is refused.
+// This file compares a backup with the history that the operator expects.
 
-// warnOfHistory sets c.warnings and shows them. A dry run shows them only at its end, which follows at once.
-func (c *coordinator) warnOfHistory() error {
+// checkHistory sets c.warnings and shows them. A dry run shows them only at its end, which follows at once. A restore that would replace
+// newer or other data does not begin without consent, because the next step of the procedure deletes that data.
+func (c *coordinator) checkHistory() error {
 	lastWrites := map[string]time.Time{} // by abandoned cluster
 	for _, o := range c.opened {
 		if old := o.Abandoned; old != nil && !old.LastWrite.Before(lastWrites[old.Cluster]) {
@@ -32,9 +34,17 @@ func (c *coordinator) warnOfHistory() error {
 		}
 	}
 	first := c.opened[0]
-	c.warnings = first.Nested
+	var losses []string
 	if !c.spec.Recover { // a recovery refuses to mix clusters, and uses the backup only where it is newer
-		c.warnings = slices.Concat(historyWarnings(first.From, c.spec.At, lastWrites), first.Nested)
+		losses = historyWarnings(first.From, c.spec.At, lastWrites)
+	}
+	c.warnings = slices.Concat(losses, first.Nested)
+	needsConsent := len(losses) > 0 && !c.spec.AcceptLoss && c.savedPlan() == nil
+	switch {
+	case needsConsent && c.spec.DryRun:
+		c.warnings = append(c.warnings, "the restore requires --accept-loss")
+	case needsConsent:
+		return chat.Plain(op, chat.Conflict, strings.Join(c.warnings, ".\n")+".\nNothing was written. To restore this backup anyway, add --accept-loss", nil)
 	}
 	if c.spec.DryRun || len(c.warnings) == 0 {
 		return nil

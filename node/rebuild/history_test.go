@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/chatnode/chatnode/chat"
 )
 
 // TestHistoryWarnings compares a backup of cluster c-1 with each kind of abandoned data.
@@ -46,6 +48,10 @@ func TestEmptiedDisks(t *testing.T) {
 	last, _ := w.run(Spec{Dest: c.place.String(), DryRun: true})
 	if got := strings.Join(last.Outcome.Warnings, "\n"); !strings.Contains(got, "another cluster, c-later-r: nothing") {
 		t.Errorf("the warnings are %q", got)
+	}
+	w.wantFailure(Spec{Dest: c.place.String()}, chat.Conflict, "add --accept-loss")
+	if last, _ = w.run(Spec{Dest: c.place.String(), Consent: Consent{AcceptLoss: true}}); last.Outcome == nil {
+		t.Errorf("with consent, the restore ends with %+v", last.Failure)
 	}
 }
 

@@ -25,7 +25,7 @@ func (c *coordinator) checkNodes(ctx context.Context) error {
 	if err := c.events.sendNotes(c.opened[0].Notes); err != nil {
 		return err
 	}
-	if err := c.warnOfHistory(); err != nil {
+	if err := c.checkHistory(); err != nil {
 		return err
 	}
 	if saved := c.savedPlan(); saved != nil {

@@ -40,7 +40,7 @@ var recovery = rebuild.Spec{Recover: true, RolledBack: true, Consent: rebuild.Co
 func withDoomedCluster(t *testing.T, test func(*doomedCluster)) {
 	t.Helper()
 	simulate(t, sim.Config{Nodes: 3, Groups: 2}, func(t *testing.T, c *cluster) {
-		d := &doomedCluster{cluster: c, restore: rebuild.Spec{Dest: t.TempDir()}}
+		d := &doomedCluster{cluster: c, restore: rebuild.Spec{Dest: t.TempDir(), Consent: rebuild.Consent{AcceptLoss: true}}}
 		c.ctx = t.Context() // each wait has its own time limit
 		c.create("tea", "ann")
 		c.create("jam", "ann")

@@ -52,7 +52,7 @@ func TestInitCancel(t *testing.T) {
 		return true
 	})
 	restart("--abandon", first)
-	running := v.restore(t, c)
+	running := v.restore(t, c, "--accept-loss")
 	wait.True(t, "the node asks for a table", held.Load)
 	wantExit(t, v.start(t, c, "init", "--cancel"), 0, "set it to "+first+"/2")
 	wantExit(t, running, 1, "canceled")
@@ -63,7 +63,7 @@ func TestInitCancel(t *testing.T) {
 	wantExit(t, v.restore(t, c), 1, "--abandon "+first+"/2")
 
 	restart("--abandon", first+"/2")
-	wantExit(t, v.restore(t, c), 0, "created cluster")
+	wantExit(t, v.restore(t, c, "--accept-loss"), 0, "created cluster")
 	second := cluster()
 	saved.mustDownload(t, dial(t, c, n.URL()))
 	wantExit(t, v.start(t, c, "init", "--cancel"), 1, "cluster.discard: "+second)
@@ -73,4 +73,5 @@ func TestInitCancel(t *testing.T) {
 	n.Start(t) // deletes the first cluster
 	restart("--abandon", second)
 	wantExit(t, v.restore(t, c, "--dry-run"), 0, "WARNING: the backup is of cluster "+first)
+	wantExit(t, v.restore(t, c), 1, "add --accept-loss")
 }

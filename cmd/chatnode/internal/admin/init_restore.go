@@ -2,6 +2,7 @@ package admin
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"fmt"
 	"net"
@@ -177,7 +178,9 @@ func (a *app) repeatRestore(cmd *cobra.Command, events *restoreEvents, wait time
 		case err == nil:
 			return &report, nil
 		case c != nil && events.outcome == nil && chat.CodeOf(err) == chat.Unavailable:
-			events.warnOfPlainText(c.Base)
+			if err := checkSecretsStayPrivate(ctx, c.Base, events.spec); err != nil {
+				return nil, err
+			}
 			events.line.Reset()
 			events.losses = nil
 			done := events.done
@@ -271,14 +274,31 @@ func (e *restoreEvents) note(text string) {
 	}
 }
 
-func (e *restoreEvents) warnOfPlainText(base string) {
+// checkSecretsStayPrivate returns an error if a request to `base` would carry the backup's keys or credentials over a network without TLS.
+func checkSecretsStayPrivate(ctx context.Context, base string, spec *rebuild.Spec) error {
+	hasSecrets := len(spec.Identities) > 0 || spec.Env["AWS_SECRET_ACCESS_KEY"] != ""
 	u, err := url.Parse(base)
-	if err != nil || u.Scheme != "http" || len(e.spec.Identities)+len(e.spec.Env) == 0 {
-		return
+	if err != nil || u.Scheme != "http" || !hasSecrets {
+		return err
 	}
-	if u.Hostname() != "localhost" && !net.ParseIP(u.Hostname()).IsLoopback() {
-		e.note("warning: the keys and credentials of the backup are sent to " + u.Host + " without TLS; run the command on a node to avoid that")
+	if isThisMachine(ctx, u.Hostname()) {
+		return nil
 	}
+	return cli.UsageError("the backup's key or S3 credentials would be sent to " + u.Host + " without TLS: " +
+		"run the command on that node, or reach it through a tunnel or with https")
+}
+
+// isThisMachine reports whether all addresses of a host are known to be local. A node may listen only on its private address.
+func isThisMachine(ctx context.Context, host string) bool {
+	own, _ := net.InterfaceAddrs() // without them, only loopback counts
+	isRemote := func(ip net.IP) bool {
+		return !ip.IsLoopback() && !ip.IsUnspecified() && !slices.ContainsFunc(own, func(a net.Addr) bool {
+			network, ok := a.(*net.IPNet)
+			return ok && network.IP.Equal(ip)
+		})
+	}
+	ips, err := net.DefaultResolver.LookupIP(ctx, "ip", host)
+	return err == nil && !slices.ContainsFunc(ips, isRemote)
 }
 
 // Write implements [io.Writer]. It returns the failure that the node reports.
