@@ -16,7 +16,7 @@ const webhooksPath = "/v1/admin/webhooks"
 // WebhookSettings configure a cluster webhook. See docs/guides/change-stream.md.
 type WebhookSettings struct {
 	URL      string
-	Types    []chat.EntryType // nil selects all types
+	Types    []chat.EntryType // an empty list selects all types; nil does so only for a new webhook
 	Lanes    int              // the number of concurrent requests, at most 16; the default is 4
 	MaxBatch int              // events per request, at most 1,000; 0 sends single events instead of batches
 }
@@ -52,10 +52,17 @@ type WebhookFailure struct {
 }
 
 // PutWebhook creates a cluster webhook that receives the entries committed from now on, and returns its signing secret. If the webhook
-// exists, PutWebhook replaces its settings and returns "". If the response with the secret was lost, call [Client.RotateWebhookSecret].
+// exists, PutWebhook changes its settings and returns "". It then keeps Types if that is nil, and Lanes if that is 0. If the response with
+// the secret was lost, call [Client.RotateWebhookSecret].
 func (c *Client) PutWebhook(ctx context.Context, name string, s WebhookSettings) (secret string, err error) {
 	var response struct{ Secret string }
-	body := map[string]any{"url": s.URL, "types": typeNames(s.Types), "lanes": s.Lanes, "max_batch": s.MaxBatch}
+	body := map[string]any{"url": s.URL, "max_batch": s.MaxBatch}
+	if s.Types != nil {
+		body["types"] = typeNames(s.Types)
+	}
+	if s.Lanes != 0 {
+		body["lanes"] = s.Lanes
+	}
 	err = c.Do(ctx, Request{Method: http.MethodPut, Path: Path(webhooksPath, name), Body: body}, &response)
 	return response.Secret, explainOldServer(err)
 }

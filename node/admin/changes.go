@@ -112,7 +112,11 @@ type WebhookResponse struct {
 }
 
 func (a *admin) putWebhook(r *http.Request) (any, error) {
-	var s webhooks.Settings
+	s, err := a.webhooks().Settings(r.Context(), webhookName(r))
+	if err != nil {
+		return nil, err
+	}
+	s.URL = "" // required; the other fields keep their values if omitted, so that a new URL does not remove the filter
 	if err := decodeStrict(r, &s, `{"url":"https://example.org/chat-events","max_batch":100}`); err != nil {
 		return nil, err
 	}

@@ -96,6 +96,18 @@ func (m Manager) all(ctx context.Context) ([]webhook.Webhook, error) {
 	return all, err
 }
 
+// Settings returns the settings of a webhook, or the zero value if it does not exist.
+func (m Manager) Settings(ctx context.Context, name string) (Settings, error) {
+	if err := m.check(name); err != nil {
+		return Settings{}, err
+	}
+	all, err := m.all(ctx)
+	if i := slices.IndexFunc(all, func(w webhook.Webhook) bool { return w.Name == name }); i >= 0 {
+		return statusOf(&all[i], m.Clock.Now()).Settings, err
+	}
+	return Settings{}, err
+}
+
 // Put creates a webhook that receives the entries committed from now on, and returns its secret. If the webhook exists, Put replaces its
 // settings, keeps its position, and returns no secret.
 func (m Manager) Put(ctx context.Context, name string, s Settings) (secret string, err error) {

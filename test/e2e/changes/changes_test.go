@@ -38,6 +38,7 @@ func TestChangeStream(t *testing.T) {
 	t.Run("long poll", c.testLongPoll)
 	t.Run("cursor file", c.testCursorFile)
 	t.Run("signatures and rotation", c.testSignatures)
+	t.Run("updates", c.testUpdates)
 	t.Run("retries", c.testRetries)
 	t.Run("slot moves and failover", c.testFailover)
 	t.Run("disabling", c.testDisabling)
@@ -109,6 +110,31 @@ func (c *cluster) testCursorFile(t *testing.T) {
 	if _, stderr, code := c.try(t, "changes", "--cursor-file", file); code != 1 || !strings.Contains(stderr, "delete it to start") {
 		t.Errorf("with a truncated file: exit status %d: %s", code, stderr)
 	}
+}
+
+// testUpdates moves a filtered webhook to a new URL, and then removes its filter.
+func (c *cluster) testUpdates(t *testing.T) {
+	r := newReceiver(t)
+	wantSettings := func(want string) {
+		t.Helper()
+		var got string
+		for _, w := range must(c.app.Webhooks(t.Context())) {
+			if w.Name == "moved" {
+				got = fmt.Sprint(strings.TrimPrefix(w.URL, r.URL), w.Types, w.Lanes, w.MaxBatch)
+			}
+		}
+		if got != want {
+			t.Errorf("the settings are %q, want %q", got, want)
+		}
+	}
+	c.run(t, "cluster", "webhook", "set", "moved", r.URL+"/a", "--types", "created", "--lanes", "2", "--max-batch", "50")
+	c.run(t, "cluster", "webhook", "set", "moved", r.URL+"/b")
+	wantSettings("/b[created] 2 50")
+	must(c.app.PutWebhook(t.Context(), "moved", backend.WebhookSettings{URL: r.URL + "/c", MaxBatch: 9}))
+	wantSettings("/c[created] 2 9")
+	c.run(t, "cluster", "webhook", "set", "moved", r.URL+"/c", "--types", "", "--max-batch", "0")
+	wantSettings("/c[] 2 0")
+	check(t, c.app.DeleteWebhook(t.Context(), "moved"))
 }
 
 func (c *cluster) testSignatures(t *testing.T) {

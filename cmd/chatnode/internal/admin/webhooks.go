@@ -37,12 +37,13 @@ For a webhook that receives only one user's conversations, see chatnode account 
 func (a *app) webhookSetCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "set NAME URL",
-		Short: "Create a cluster webhook, or replace its settings",
+		Short: "Create a cluster webhook, or change its settings",
 		Long: `Create a cluster webhook and print its signing secret, which is not shown again.
 The webhook receives the entries that are committed from now on.
 
-If the webhook exists, replace all of its settings. It keeps its secret and its
-position, and stopped lanes are restarted.
+If the webhook exists, change its URL and the settings that you name. It keeps
+its secret and its position, and stopped lanes are restarted. To remove a filter,
+pass --types "".
 
 The URL must use https, unless its address is within the setting push.allow.`,
 		Example: "  chatnode cluster webhook set archive https://example.org/chat-events --max-batch 500",
@@ -53,9 +54,14 @@ The URL must use https, unless its address is within the setting push.allow.`,
 	cmd.Flags().IntVar(&s.Lanes, "lanes", 4, "number of concurrent requests, from 1 to 16")
 	cmd.Flags().IntVar(&s.MaxBatch, "max-batch", 0, "send JSON arrays of up to this many events, at most 1000 (default: one event per request)")
 	return a.WithClient(cmd, func(ctx context.Context, c *adminclient.Client, args []string) error {
-		s.URL = args[1]
+		body := map[string]any{"url": args[1]}
+		for flag, value := range map[string]any{"types": s.Types, "lanes": s.Lanes, "max-batch": s.MaxBatch} {
+			if cmd.Flags().Changed(flag) {
+				body[strings.ReplaceAll(flag, "-", "_")] = value
+			}
+		}
 		var response admin.WebhookResponse
-		if err := c.Do(ctx, http.MethodPut, backend.Path(admin.WebhooksPath, args[0]), s, &response); err != nil {
+		if err := c.Do(ctx, http.MethodPut, backend.Path(admin.WebhooksPath, args[0]), body, &response); err != nil {
 			return err
 		}
 		if response.Secret == "" {
