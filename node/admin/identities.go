@@ -43,14 +43,15 @@ func (a *admin) addLinkedAccount(ctx context.Context, found []UserAnswer, text c
 }
 
 // rejectIdentity returns an error if a request to change an account names a linked identity, or may do so. Only disabling proceeds while
-// the link cannot be read, because an outage of another Raft group must not keep a user in.
-func (a *admin) rejectIdentity(r *http.Request, u chat.UserID, disables bool) error {
-	err := a.Accounts.RejectIdentity(r.Context(), u)
+// the link cannot be read, because an outage of another Raft group must not keep a user in. The caller then returns `unconfirmed` instead
+// of success, because the person may sign in to another account.
+func (a *admin) rejectIdentity(ctx context.Context, u chat.UserID, disables bool) (unconfirmed, err error) {
+	err = a.Accounts.RejectIdentity(ctx, u)
 	if disables && chat.CodeOf(err) == chat.Unavailable {
-		a.by(r).Warn("cannot check whether the user to disable is a linked identity; repeat the request later to be sure", "user", string(u))
-		return nil
+		return chat.E("user", chat.Unavailable,
+			fmt.Sprintf("%s is disabled, but whether that person signs in to another account cannot be looked up right now; repeat the request", u), err), nil
 	}
-	return err
+	return nil, err
 }
 
 // checkErasedAccount follows the erasure of u. It returns an error if u was the identity of a deleted account that still has its messages.

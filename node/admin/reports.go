@@ -126,8 +126,9 @@ func (a *admin) resolveReport(r *http.Request) (any, error) {
 	case rows.IsDirect(c.Conv) && slices.Contains(req.Actions, chat.ActionBan):
 		return nil, chat.E(opReports, chat.Invalid, "a user cannot be banned from a direct conversation: disable the account instead", nil)
 	}
+	var unconfirmed error
 	if slices.Contains(req.Actions, chat.ActionDisableAccount) { // it is performed last, after deletions that cannot be undone
-		if err := a.rejectIdentity(r, c.Sender, true); err != nil {
+		if unconfirmed, err = a.rejectIdentity(r.Context(), c.Sender, true); err != nil {
 			return nil, err
 		}
 		if _, err := a.exceptAdmins(a.checkNotLastAdmin)(r, UserRequest{User: c.Sender}); err != nil {
@@ -144,7 +145,11 @@ func (a *admin) resolveReport(r *http.Request) (any, error) {
 	}
 	m := moderation{admin: a, r: r.WithContext(ctx), about: &c, reason: req.Reason}
 	for _, action := range resolve.Actions {
-		if err := m.perform(action); err != nil {
+		err := m.perform(action)
+		if err == nil && action == chat.ActionDisableAccount {
+			err = unconfirmed // leaves the report open
+		}
+		if err != nil {
 			_ = step(conv.ReleaseCase) // if this fails too, the claim lapses
 			return nil, err
 		}

@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"slices"
@@ -160,10 +161,12 @@ func (a *admin) onUser(change func(*http.Request, UserRequest) (any, error), use
 			return nil, err
 		}
 		disables := req.Disabled && slices.Contains(used, "disabled")
-		if err := a.rejectIdentity(r, req.User, disables); err != nil {
+		unconfirmed, err := a.rejectIdentity(r.Context(), req.User, disables)
+		if err != nil {
 			return nil, err
 		}
-		return change(r, req)
+		answer, err := change(r, req)
+		return answer, cmp.Or(err, unconfirmed)
 	}
 }
 
