@@ -83,9 +83,11 @@ func TestVideoIsMeasuredAndLosesItsLocation(t *testing.T) {
 	if got, err := os.ReadFile(filepath.Join(d.home, "video.webm")); err != nil || bytes.Contains(got, []byte("+48.1234")) {
 		t.Errorf("the saved video has its location, or cannot be read: %v", err)
 	}
-	if said := d.run("", "send", "tea", "--file", samples+"gps-track.mp4"); !strings.Contains(said, "may still contain a GPS location") {
-		t.Errorf("the command printed %q", said)
+	said, code := d.try(t.Context(), "", "send", "tea", "--file", samples+"gps-track.mp4")
+	if code == cli.ExitOK || !strings.Contains(said, "--keep-location") || strings.Contains(d.run("", "files", "tea"), "gps-track") {
+		t.Errorf("a video with a GPS track: exit code %d: %s", code, said)
 	}
+	d.run("", "send", "tea", "--file", samples+"gps-track.mp4", "--keep-location")
 }
 
 func TestFileCommands(t *testing.T) {

@@ -149,12 +149,16 @@ func (s *fileSender) upload(ctx context.Context, path string, u client.Upload) (
 	}
 	u.Name, u.Data, u.Size = attachmentName(filepath.Base(path)), f, info.Size()
 	u.Type, _, _ = strings.Cut(mime.TypeByExtension(filepath.Ext(path)), ";")
-	if err := s.removeLocation(&u); err != nil {
-		return a, err
-	}
-	media, err := s.prepareMedia(&u)
+	mayHaveLocation, err := s.removeLocation(&u)
 	if err != nil {
 		return a, err
+	}
+	media, shrunk, err := s.prepareMedia(&u)
+	if err != nil {
+		return a, err
+	}
+	if mayHaveLocation && !shrunk { // a shrunk photo has no metadata
+		return a, errors.New("the file may contain a GPS location that chatnode cannot remove: to send it anyway, use chatnode send --keep-location")
 	}
 	u.Progress = s.meter.of("sending", u.Name, u.Size)
 	a, err = s.c.Upload(ctx, u)
@@ -176,57 +180,53 @@ func attachmentName(name string) string {
 	}, name)
 }
 
-// removeLocation removes the GPS location from a photo or video, unless the user wants to keep it.
-func (s *fileSender) removeLocation(u *client.Upload) error {
+// removeLocation removes the GPS location from a photo or video, unless the user wants to keep it. It reports whether one may remain.
+func (s *fileSender) removeLocation(u *client.Upload) (mayRemain bool, _ error) {
 	if s.keepLocation {
-		return nil
+		return false, nil
 	}
 	data, outcome, err := preview.WithoutLocation(u.Data, u.Size)
 	if err != nil {
-		return err
+		return false, err
 	}
 	u.Data = data
-	switch outcome {
-	case preview.LocationRemoved:
+	if outcome == preview.LocationRemoved {
 		s.notes = append(s.notes, cli.OneLine(u.Name)+" was sent without its GPS location; use send --keep-location to keep it")
-	case preview.LocationMayRemain:
-		s.notes = append(s.notes, cli.OneLine(u.Name)+" was sent, but may still contain a GPS location in a form that chatnode cannot remove")
-	case preview.LocationNotFound:
 	}
-	return nil
+	return outcome == preview.LocationMayRemain, nil
 }
 
 // prepareMedia takes the type of an image, video or audio file from its content, and returns its dimensions, duration and blur
 // placeholder as far as they are known. It adds a thumbnail to an image that can be decoded, and shrinks the image if requested.
-func (s *fileSender) prepareMedia(u *client.Upload) (media chat.Attachment, err error) {
+func (s *fileSender) prepareMedia(u *client.Upload) (media chat.Attachment, shrunk bool, err error) {
 	found := sniff.At(u.Data)
 	if found.Type == sniff.Opaque {
-		return media, nil
+		return media, false, nil
 	}
 	u.Type = found.Type
 	if !strings.HasPrefix(found.Type, "image/") {
 		if t := sniff.TracksOf(u.Data); t.Duration >= time.Millisecond { // older web clients take dimensions without a duration for a photo
 			media = chat.Attachment{Width: uint64(t.Width), Height: uint64(t.Height), DurationMS: uint64(t.Duration.Milliseconds())}
 		}
-		return media, nil
+		return media, false, nil
 	}
 	if u.Size > preview.SourceBytesMax {
-		return media, nil
+		return media, false, nil
 	}
 	data := make([]byte, u.Size)
 	if _, err := io.ReadFull(io.NewSectionReader(u.Data, 0, u.Size), data); err != nil {
-		return media, err
+		return media, false, err
 	}
 	if p, err := preview.Decode(data); err == nil {
 		u.Preview, media = p.Preview(), chat.Attachment{Blur: p.Blur(), Width: uint64(p.Width), Height: uint64(p.Height)}
 		if s.shrink {
 			if small, width, height := p.Shrunk(); small != nil {
-				data, media.Width, media.Height = small, uint64(width), uint64(height)
+				data, media.Width, media.Height, shrunk = small, uint64(width), uint64(height), true
 			}
 		}
 	}
 	u.Data, u.Size = bytes.NewReader(data), int64(len(data))
-	return media, nil
+	return media, shrunk, nil
 }
 
 // withFiles implements chatnode send --file.
