@@ -64,7 +64,7 @@ func TestReleasedAccountsAreRecognized(t *testing.T) {
 	slack(2, "anna", "cy")
 	expect("import slack ./slack --users ./bob.csv", "they require feature level 5", "exit 0")
 	expect("user links", "wrote 5 ")
-	expect("user delete cy --erase", "exit 0")
+	expect("user delete cy --erase --yes", "exit 0")
 	raise(t, c)
 
 	expect("import slack ./slack", "match no user of this export: robert.")

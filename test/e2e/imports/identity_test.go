@@ -35,7 +35,7 @@ func TestImportGrantsNoMoreThanItsSource(t *testing.T) {
 	contains(t, c.get(t, "gus", "/v1/conversations/plans/messages"), "not_found")
 	contains(t, c.get(t, "contractor", "/v1/conversations/plans/messages"), "unauthenticated")
 
-	c.run(t, 0, "user", "delete", "noah", "--erase")
+	c.run(t, 0, "user", "delete", "noah", "--yes", "--erase")
 	contains(t, run(), "deleted after an earlier import", "direct conversations of deleted users", "wrote 2 password links")
 	renamed := filepath.Join(folder(t, map[string]string{"users.csv": "noah,other"}), "users.csv")
 	contains(t, run("--prefix", "copy-", "--users", renamed), "wrote 2 password links")
@@ -43,6 +43,6 @@ func TestImportGrantsNoMoreThanItsSource(t *testing.T) {
 		t.Errorf("the copy has the entries %s, want only the reply", copied)
 	}
 
-	c.run(t, 0, "user", "delete", "ann", "--erase") // she was never imported, so nothing tells her from a namesake
+	c.run(t, 0, "user", "delete", "ann", "--yes", "--erase") // she was never imported, so nothing tells her from a namesake
 	contains(t, c.run(t, 1, "import", "slack", workspace(t, "board", "", "ann"), "--rename-taken"), "the account ann has been deleted")
 }

@@ -86,8 +86,8 @@ func TestSlackUsersKeepTheirAccounts(t *testing.T) {
 	contains(t, c.assigns(t, "U0=u0 U1=ann U2=bob U3=carl U4=dee!", "slack", first), "a newer export")
 	contains(t, c.run(t, 0, "user", "links"), "ann,bob,b@example.org,", "bob,ann,a@example.org,", "u0,zoe,,", "wrote 4 ")
 
-	c.run(t, 0, "user", "delete", "carl", "--erase")
-	c.run(t, 0, "user", "delete", "ann")
+	c.run(t, 0, "user", "delete", "carl", "--yes", "--erase")
+	c.run(t, 0, "user", "delete", "ann", "--yes")
 	last := people(t, 3, "U1 back ", "U3 again ", "U6 ann ")
 	c.assigns(t, "U0=u0 U6=ann-2", "slack", last)
 	c.assigns(t, "U0=u0 U6=ann-2", "slack", last, userMap(t, "U3,carl\nU1,fresh"))
@@ -114,7 +114,7 @@ func TestMattermostUsersKeepTheirAccounts(t *testing.T) {
 	c.assigns(t, "ann=ann-2 anna=ann bob=bob cy=cy", "mattermost", export("anna a", "bob new", "cy c", "ann b"))
 	contains(t, c.run(t, 0, "user", "links"), "ann,anna,a@", "bob,bob,new@", "ann-2,ann,b@")
 
-	c.run(t, 0, "user", "delete", "cy", "--erase")
+	c.run(t, 0, "user", "delete", "cy", "--yes", "--erase")
 	c.assigns(t, "anna=ann", "mattermost", export("anna a", "cyril c"))
 	c.assigns(t, "anna=ann", "mattermost", export("anna a", "cy other"))
 }
@@ -134,7 +134,7 @@ func TestSSOUsersKeepTheirAccounts(t *testing.T) {
 	first := people(t, 1, "U0 ann A@x.org", "U1 bob b@x.org")
 	contains(t, c.run(t, 1, "import", "slack", first, "--sso-prefix=ids:"), "user_claim: sub")
 	contains(t, c.assigns(t, "U0=staff:a@x.org U1=staff:B@x.org", "slack", first, "--sso-prefix=staff:"), "in lowercase")
-	c.run(t, 0, "user", "delete", "staff:B@x.org")
+	c.run(t, 0, "user", "delete", "staff:B@x.org", "--yes")
 	c.assigns(t, "U0=staff:a@x.org U2=staff:c@x.org", "slack", people(t, 2, "U0 ann a@x.org", "U1 bob new@x.org", "U2 cy c@x.org"))
 	contains(t, c.run(t, 1, "import", "slack", people(t, 3, "U0 ann z@x.org", "U3 al a@x.org"), "--sso-prefix=staff:"), "has the history of z@x.org")
 	contains(t, c.run(t, 0, "user", "links"), "wrote 0 ")

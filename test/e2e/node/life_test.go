@@ -140,7 +140,11 @@ func TestRemoveAndReplace(t *testing.T) {
 	r.create("kept", "ann")
 	r.send(r.running, "kept", "ann", "before")
 	c.Nodes[2].Kill(t)
-	_, errs, code := clustertest.Run(t, "remove", "n3", "--addr", c.Nodes[0].URL(), "--auth-secret-file", c.SecretFile())
+	remove := []string{"remove", "n3", "--addr", c.Nodes[0].URL(), "--auth-secret-file", c.SecretFile()}
+	if _, errs, code := clustertest.Run(t, remove...); code == 0 || !strings.Contains(errs, "1 instead of 3 voting replicas") {
+		t.Fatalf("remove without --yes: code %d: %s", code, errs)
+	}
+	_, errs, code := clustertest.Run(t, append(remove, "--yes")...)
 	if code != 0 {
 		t.Fatalf("remove: code %d: %s", code, errs)
 	}

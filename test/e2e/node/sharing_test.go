@@ -55,7 +55,7 @@ func TestPreviewsAndSavedMessagesAreErased(t *testing.T) {
 		r.must(http.MethodDelete, r.running, tea+seq, "ann", struct{}{}, nil)
 	}
 	forward(http.StatusOK)
-	if _, stderr, code := clustertest.Run(t, "user", "delete", "ann", "--addr", n.URL(), "--auth-secret-file", c.SecretFile()); code != 0 {
+	if _, stderr, code := clustertest.Run(t, "user", "delete", "ann", "--yes", "--addr", n.URL(), "--auth-secret-file", c.SecretFile()); code != 0 {
 		t.Fatal(stderr)
 	}
 	clustertest.Until(t, "the texts are in no file", func() error {

@@ -17,6 +17,7 @@ import (
 
 func (a *app) userDeleteCommand() *cobra.Command {
 	var req admin.UserRequest
+	var yes bool
 	cmd := &cobra.Command{
 		Use:   "delete USER",
 		Short: "Permanently delete a user",
@@ -27,11 +28,23 @@ The user's messages remain, unless you add --erase. The server then deletes the
 user's messages, attachments and reactions in the background, and "chatnode user
 list" shows the state "erased" when it has finished. You can also erase a user
 who was deleted earlier.`,
-		Example: `  chatnode user delete bob
-  chatnode user delete bob --erase`,
+		Example: `  chatnode user delete bob --yes
+  chatnode user delete bob --erase --yes`,
 		Args: cobra.ExactArgs(1),
 	}
 	cmd.Flags().BoolVar(&req.Erase, "erase", false, "also delete all of the user's messages, attachments and reactions")
+	cmd.Flags().BoolVar(&yes, "yes", false, "confirm the deletion")
+	cmd.PreRunE = func(_ *cobra.Command, args []string) error {
+		if yes {
+			return nil
+		}
+		lost := "the user " + cli.OneLine(args[0])
+		if req.Erase {
+			lost += " with all their messages"
+		}
+		return cli.UsageError("this would permanently delete " + lost + ", and block that ID forever: add --yes to confirm, " +
+			"or use chatnode user disable, which can be undone")
+	}
 	return a.WithClient(cmd, func(ctx context.Context, c *adminclient.Client, args []string) error {
 		req.User = chat.UserID(args[0])
 		var got admin.UserAnswer

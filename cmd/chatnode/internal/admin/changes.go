@@ -74,9 +74,7 @@ func (a *app) changesCommand() *cobra.Command {
 	}
 	cmd.AddCommand(a.changesSwitch("enable", "Enable the change stream", `Enable the change stream for the whole cluster. The cluster then records every
 new entry in an index, and keeps the index for the duration of changes.keep.`),
-		a.changesSwitch("disable", "Disable the change stream", `Disable the change stream and delete its index. This expires the cursors of all
-consumers and stops all cluster webhooks, even if you enable the stream again.`),
-		a.changesStatusCommand())
+		a.changesDisableCommand(), a.changesStatusCommand())
 	return a.WithClient(cmd, func(ctx context.Context, c *adminclient.Client, _ []string) error {
 		token, err := a.appTokens(cmd, c)
 		if err != nil {
@@ -231,6 +229,20 @@ func (a *app) changesSwitch(verb, short, long string) *cobra.Command {
 		}
 		return a.printChangeStream(state)
 	})
+}
+
+func (a *app) changesDisableCommand() *cobra.Command {
+	cmd := a.changesSwitch("disable", "Disable the change stream", `Disable the change stream and delete its index. This expires the cursors of all
+consumers and stops all cluster webhooks, even if you enable the stream again.`)
+	cmd.Example += " --yes"
+	yes := cmd.Flags().Bool("yes", false, "confirm that consumers lose the entries that they have not received")
+	cmd.PreRunE = func(*cobra.Command, []string) error {
+		if !*yes {
+			return cli.UsageError("consumers and cluster webhooks would never get the entries that they have not received yet: add --yes to confirm")
+		}
+		return nil
+	}
+	return cmd
 }
 
 func (a *app) changesStatusCommand() *cobra.Command {
