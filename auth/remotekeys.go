@@ -17,6 +17,8 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/endpoint"
+	"github.com/chatnode/chatnode/internal/redact"
 	"github.com/chatnode/chatnode/internal/wake"
 )
 
@@ -83,12 +85,12 @@ const headerBytesMax = 32 << 10
 func CheckURL(s string, plain bool) error {
 	u, err := url.Parse(s)
 	if err != nil || u.Host == "" || u.User != nil {
-		return fmt.Errorf("%q is not a valid URL; expected a URL such as https://example.org/keys", s)
+		return fmt.Errorf("%q is not a valid URL; expected a URL without a password, such as https://example.org/keys", redact.URL(s))
 	}
 	ip := net.ParseIP(u.Hostname())
 	here := u.Hostname() == "localhost" || ip != nil && ip.IsLoopback()
 	if u.Scheme != "https" && (u.Scheme != "http" || !plain && !here) {
-		return fmt.Errorf("%q must use https, because an attacker could replace keys that are fetched over plain HTTP", s)
+		return fmt.Errorf("%q must use https, because an attacker could replace keys that are fetched over plain HTTP", redact.URL(s))
 	}
 	return nil
 }
@@ -204,7 +206,7 @@ func (p *RemoteKeySet) fetch(ctx context.Context) (set KeySet, sum [sha256.Size]
 		return nil, sum, err
 	}
 	if set, err = parseKeySet(b); err != nil {
-		err = fmt.Errorf("%s: %w", where, err)
+		err = fmt.Errorf("%s: %w", redact.URL(where), err)
 	}
 	return set, sha256.Sum256(b), err
 }
@@ -220,15 +222,15 @@ func (p *RemoteKeySet) get(ctx context.Context, where string) ([]byte, error) {
 	r.Header.Set("Accept", "application/json")
 	resp, err := p.http.Do(r)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("%s: %w", redact.URL(where), endpoint.WithoutURL(err))
 	}
 	defer resp.Body.Close()
 	if resp.StatusCode != http.StatusOK {
-		return nil, fmt.Errorf("%s responded with %s", where, resp.Status)
+		return nil, fmt.Errorf("%s responded with %s", redact.URL(where), resp.Status)
 	}
 	b, err := io.ReadAll(io.LimitReader(resp.Body, documentBytesMax+1))
 	if err == nil && len(b) > documentBytesMax {
-		err = fmt.Errorf("the response from %s is larger than %d bytes", where, documentBytesMax)
+		err = fmt.Errorf("the response from %s is larger than %d bytes", redact.URL(where), documentBytesMax)
 	}
 	return b, err
 }

@@ -18,6 +18,17 @@ func TestSSOSettingsAreValidated(t *testing.T) {
 		{"", func(i *Issuer) { i.Issuer, i.Require = microsoft, []string{"tid=72f988bf"} }},
 		{"every Microsoft tenant", func(i *Issuer) { i.Issuer = microsoft }},
 		{"anyone with a Google account", func(i *Issuer) { i.Issuer = "https://accounts.google.com" }},
+		{"anyone with an Apple account", func(i *Issuer) { i.Issuer = "https://appleid.apple.com" }},
+		{"anyone with a GitLab account", func(i *Issuer) { i.Issuer = "https://GitLab.com/" }},
+		{"anyone with a LinkedIn account", func(i *Issuer) { i.Issuer = "https://www.linkedin.com/oauth" }},
+		{"anyone with a Microsoft account", func(i *Issuer) {
+			i.Issuer = "https://login.microsoftonline.com/9188040d-6c67-4c5b-b112-36a304b66dad/v2.0"
+		}},
+		{"anyone with a Google account", func(i *Issuer) {
+			i.Issuer, i.IssuerSSO, i.Audience = "https://accounts.google.com", IssuerSSO{}, []string{"app"}
+		}},
+		{"", func(i *Issuer) { i.Issuer, i.Require = "https://gitlab.com", []string{"groups_direct=example"} }},
+		{"", func(i *Issuer) { i.Issuer = "https://gitlab.example.org" }},
 		{"remove /.well-known", func(i *Issuer) { i.Issuer += "/.well-known/openid-configuration" }},
 		{"supports OpenID Connect discovery", func(i *Issuer) { i.Issuer, i.JWKSURL = "corp", "https://a.example.org/keys" }},
 		{"[0].client_id", func(i *Issuer) { i.ClientID, i.Audience = "", []string{"chat"} }},

@@ -76,3 +76,20 @@ func TestConfigChecksSMTPPassword(t *testing.T) {
 		}
 	}
 }
+
+func TestConfigHidesCredentialsInURLs(t *testing.T) {
+	for _, setting := range []string{
+		"BEFORE_SEND_URL=https://ann:hunter2@example.org/hunter2?key=hunter2", "EMAIL_OAUTH_TOKEN_URL=https://example.org/token?client_secret=hunter2",
+		"TRACE_ENDPOINT=https://ann:hunter2@example.org:4317", "EMAIL_PUBLIC_URL=https://ann:hunter2@example.org",
+		"FILES_S3=s3://key:hunter2@bucket?endpoint=https://example.org", "FILES_S3=s3://bucket?endpoint=https://example.org&secret_key=hunter2",
+		`AUTH_ISSUERS=[{"issuer":"https://ann:hunter2@example.org","client_id":"chat","public_url":"https://ann:hunter2@example.org"}]`,
+		`AUTH_ISSUERS=[{"issuer":"https://example.org","jwks_url":"http://example.org/keys?key=hunter2"}]`,
+	} {
+		for _, format := range []string{"--json=false", "--json"} {
+			out, errs, _ := runApp(t, []string{"CHATNODE_" + setting}, "config", format)
+			if !strings.Contains(out, "example.org") || strings.Contains(out+errs, "hunter2") {
+				t.Errorf("%s: want the host and no secret, got %s%s", setting, out, errs)
+			}
+		}
+	}
+}

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"regexp"
 	"runtime/pprof"
 	"slices"
 	"strings"
@@ -16,6 +15,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/redact"
 	"github.com/chatnode/chatnode/shard"
 )
 
@@ -112,17 +112,11 @@ func (s *Samples) writeMetrics(out *bytes.Buffer) error {
 	return err
 }
 
-var urlPattern = regexp.MustCompile(`(?i)\b([a-z][a-z0-9+]*://)(?:\S*@)?([^\s/?#"]*)[^\s"]*`)
-
-// CutURLs reduces each URL in the given text to its scheme and host, because the rest of a URL may contain a password
-// or a secret webhook path.
-func CutURLs(text string) string { return urlPattern.ReplaceAllString(text, "$1$2") }
-
 func withoutURLs(events []Event) []Event {
 	for i := range events {
 		facts := make([][]string, len(events[i].Facts)) // copy, because the ring buffer shares the originals
 		for j, f := range events[i].Facts {
-			facts[j] = []string{f[0], CutURLs(f[1])}
+			facts[j] = []string{f[0], redact.ToHosts(f[1])}
 		}
 		events[i].Facts = facts
 	}

@@ -104,6 +104,9 @@ func (c Config) Validate(env Environment) (errs []error) {
 	if _, err := ParsePairs("require", c.Require); err != nil {
 		errs = append(errs, err)
 	}
+	if err := c.checkRestricted(); err != nil {
+		errs = append(errs, err)
+	}
 	if _, err := ParsePairs("guest_claims", c.GuestClaims); err != nil {
 		errs = append(errs, err)
 	} else {

@@ -14,6 +14,7 @@ import (
 	"github.com/chatnode/chatnode/auth/oidc"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/redact"
 	"github.com/chatnode/chatnode/internal/stall"
 	"github.com/chatnode/chatnode/internal/textfile"
 	"github.com/chatnode/chatnode/service/account/issuer"
@@ -64,8 +65,6 @@ func (c Config) Validate(i issuer.Config, insecure bool) (errs []error) {
 		}
 		return errs
 	}
-	_, anyTenant := auth.TenantPattern(i.Issuer)
-	required := i.Required()
 	switch err := auth.CheckURL(i.Issuer, insecure); {
 	case len(i.Keys) > 0:
 		fail("keys: cannot be combined with client_id, because single sign-on uses the keys that the identity provider publishes")
@@ -73,17 +72,13 @@ func (c Config) Validate(i issuer.Config, insecure bool) (errs []error) {
 		fail("issuer: must be a URL that supports OpenID Connect discovery when client_id is set: %w", err)
 	case strings.Contains(i.Issuer, "/.well-known/"):
 		fail("issuer: remove /.well-known/openid-configuration from the URL")
-	case anyTenant && required["tid"] == nil:
-		fail("require: this issuer accepts users of every Microsoft tenant: restrict it to your tenant, as in [tid=TENANT-ID]")
-	case i.Issuer == oidc.Google && len(required) == 0:
-		fail("require: anyone with a Google account could sign in: restrict sign-in to your domain, as in [hd=example.org]")
 	}
 	if name := chat.CleanName(c.Name); name == "" || len([]rune(name)) > chat.NameRunesMax {
 		fail("name: set the provider name for the \"Continue with\" button, at most %d characters", chat.NameRunesMax)
 	}
 	if u, err := url.Parse(c.PublicURL); c.PublicURL != "" && (err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" ||
 		strings.TrimSuffix(c.PublicURL, "/") != u.Scheme+"://"+u.Host) {
-		fail("public_url: %q must be the URL of the web client without a path, such as https://chat.example.org", c.PublicURL)
+		fail("public_url: %q must be the URL of the web client without a path, such as https://chat.example.org", redact.URL(c.PublicURL))
 	}
 	if c.CheckEvery != 0 && (c.CheckEvery < time.Second || c.CheckEvery > checkEveryMax) {
 		fail("check_every: %v is out of range: must be between 1s and %v", c.CheckEvery, checkEveryMax)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
 	"github.com/chatnode/chatnode/internal/config"
+	"github.com/chatnode/chatnode/internal/redact"
 	"github.com/chatnode/chatnode/node"
 	"github.com/chatnode/chatnode/node/datadir"
 )
@@ -25,8 +26,6 @@ type settingReport struct {
 	Name  string `json:"name,omitempty"`
 }
 
-const hidden = "(hidden)"
-
 func (a *app) configCommand() *cobra.Command {
 	var asJSON bool
 	cmd := &cobra.Command{
@@ -35,7 +34,7 @@ func (a *app) configCommand() *cobra.Command {
 		Long: `Print the settings that "chatnode start" would use with the same flags,
 environment variables and configuration file. Each setting is shown with its
 source: a flag, the environment, the file, the data directory or the default.
-Secrets are hidden.
+Secrets are hidden, and so are the parts of URLs that can contain one.
 
 Problems that would prevent a node from starting are reported on standard error.
 The exit status is then 1, unless only the data directory or secret is missing.`,
@@ -81,17 +80,14 @@ func reportSettings(cfg node.Config, loaded config.Loaded) []settingReport {
 	}
 	words := map[string]string{"env": "environment"}
 	var all []settingReport
-	for _, v := range config.Values(cfg) {
+	for _, v := range config.Values(cfg.WithoutURLCredentials()) {
 		o := from[v.Key]
 		r := settingReport{Key: v.Key, Value: v.Value, From: cmp.Or(words[o.From], o.From), Name: o.Name}
 		if kept := datadir.KeptID(cfg.DataDir); v.Key == "node_id" && (r.From == "default" || cfg.NodeID == node.AutoID) && kept != "" {
 			r.Value, r.From, r.Name = kept, "directory", cfg.DataDir
 		}
 		if text, _ := v.Value.(string); text != "" && v.Flag == "" { // a string setting that has no flag is a secret
-			r.Value = hidden
-		}
-		if v.Key == "email.smtp_url" && cfg.Email.SMTPURL != "" && cfg.Email.Validate() != nil { // an invalid URL may contain the password
-			r.Value = hidden
+			r.Value = redact.Hidden
 		}
 		if d, ok := v.Value.(time.Duration); ok {
 			r.Value = d.String()
