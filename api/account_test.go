@@ -4,12 +4,15 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"net/http/httptest"
+	"os"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/geotag"
 	"github.com/chatnode/chatnode/internal/origin"
 	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/service/account/accounttest"
@@ -193,5 +196,26 @@ func TestRejectedAccountRequestsChangeNothing(t *testing.T) {
 	ann.do("PUT", "/v1/profile", `{"about":"`+long+`","avatar":"https://example.org/?`+long+`","data":{"team":"a"}}`).want(t, 413, chat.TooLarge)
 	if profile := ann.do("GET", "/v1/profile", "").want(t, 200, ""); strings.Contains(profile.raw, "team") {
 		t.Errorf("the rejected request changed the profile to %s", profile.raw)
+	}
+}
+
+// An earlier release has stored an avatar with its GPS location.
+func TestStoredAvatarIsServedWithoutLocation(t *testing.T) {
+	t.Parallel()
+	s, accounts := newHouse(t)
+	photo, err := os.ReadFile("../client/testdata/location/photo.jpg")
+	if err != nil {
+		t.Fatal(err)
+	}
+	path := "/v1/users/ann/picture?v=" + chat.PictureVersion(photo)
+	if err := accounts.SetPicture(t.Context(), "ann", photo, []byte(`{"avatar":"`+path+`"}`)); err != nil {
+		t.Fatal(err)
+	}
+	token := newCaller(t, s, "").do("POST", "/v1/register", `{"user":"bob","password":"correct horse"}`).want(t, 201, "").text(t, "token")
+	r, got := httptest.NewRequestWithContext(t.Context(), "GET", path, nil), httptest.NewRecorder()
+	r.Header.Set("Authorization", "Bearer "+token)
+	s.ServeHTTP(got, r)
+	if geotag.Remove(photo) != geotag.Removed || got.Body.String() != string(photo) {
+		t.Errorf("the avatar is %q, want the photo without its location", got.Body)
 	}
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/labstack/echo/v4"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/geotag"
 	"github.com/chatnode/chatnode/internal/sniff"
 	"github.com/chatnode/chatnode/service/files/gateway"
 )
@@ -85,6 +86,7 @@ func (f *fileAPI) preview(c *call) error {
 	if err != nil {
 		return err
 	}
+	picture = geotag.Stripped(picture) // releases up to 0.9.0 stored the location
 	return f.sending(c, func() error {
 		setFileHeaders(c, sniff.At(bytes.NewReader(picture)).Type, `"`+hex.EncodeToString(found.Sum[:])+`-preview"`)
 		http.ServeContent(c.Response(), c.Request(), "", time.Time{}, bytes.NewReader(picture))

@@ -5,6 +5,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/internal/geotag"
 	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/shard/router"
 )
@@ -75,6 +76,7 @@ func (s *Server) offerOf(ctx context.Context, link account.Link, address string)
 	if !o.Ended { // errors are ignored, because the avatars are optional
 		shown.Picture, _ = router.Ask(ctx, s.deps.Backend, reads.PictureQuery{Conv: link.Conv, All: true})
 		shown.By.Picture, _ = s.deps.Accounts.Picture(ctx, o.By)
+		shown.Picture, shown.By.Picture = geotag.Stripped(shown.Picture), geotag.Stripped(shown.By.Picture)
 	}
 	return shown, err
 }

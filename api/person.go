@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"strings"
 	"unicode/utf8"
 
 	"github.com/chatnode/chatnode/chat"
@@ -24,7 +25,7 @@ type profile struct {
 	Avatar string `json:"avatar,omitempty"` // the URL of the avatar image
 }
 
-// storedProfile also has what a request to replace the profile leaves unchanged.
+// storedProfile also has the fields that have their own routes.
 type storedProfile struct {
 	profile
 	botCommands
@@ -62,31 +63,46 @@ func (s *Server) profile(c *call) error {
 	return c.ok(answer, err)
 }
 
-// profileRequest replaces a profile. The custom data changes only if it is given, because released clients do not know it.
+// profileRequest changes the fields that it has. An empty string clears one.
 type profileRequest struct {
-	profile
+	Name   *string `json:"name"`
+	About  *string `json:"about"`
+	Avatar *string `json:"avatar"`
 	profileData
 }
 
-func (s *Server) setProfile(c *call, body profileRequest) error {
-	p := storedProfile{profile: body.profile}
-	name, err := account.DisplayName(p.Name)
-	p.Name = name
-	switch {
-	case err != nil:
-		return err
-	case utf8.RuneCountInString(p.About) > profileTextMax:
-		return invalid(fmt.Sprintf("the profile's about field must be at most %d characters long", profileTextMax))
-	}
-	if p.Avatar, err = s.checkAvatar(c, p.Avatar); err != nil {
-		return err
-	}
-	if s.deps.Backend.Level() >= fsm.Level8 {
-		old, err := s.ownProfile(c)
-		if err != nil {
+// applyTo validates the request and changes p.
+func (r profileRequest) applyTo(p *profile, ownPicturePath string) (err error) {
+	if r.Name != nil {
+		if p.Name, err = account.DisplayName(*r.Name); err != nil {
 			return err
 		}
-		p.botCommands = old.botCommands
+	}
+	if r.About != nil {
+		if p.About = *r.About; utf8.RuneCountInString(p.About) > profileTextMax {
+			return invalid(fmt.Sprintf("the profile's about field must be at most %d characters long", profileTextMax))
+		}
+	}
+	if r.Avatar == nil || strings.HasPrefix(*r.Avatar, ownPicturePath) { // a client may send back any version of the uploaded image
+		return nil
+	}
+	p.Avatar = *r.Avatar
+	return require(p.Avatar == "" || isWebAddress(p.Avatar), fmt.Sprintf("avatar must be an https URL of at most %d characters", profileTextMax))
+}
+
+// content identifies the request among those with the same idempotency key. The command cannot, because it depends on the stored profile.
+func (r profileRequest) content() string {
+	text := func(field *string) string { return *cmp.Or(field, new("")) }
+	return fmt.Sprintf("%q", profile{text(r.Name), text(r.About), text(r.Avatar)})
+}
+
+func (s *Server) setProfile(c *call, body profileRequest) error {
+	p, err := s.ownProfile(c)
+	if err != nil {
+		return err
+	}
+	if err := body.applyTo(&p.profile, c.ownPicturePath()); err != nil {
+		return err
 	}
 	b, err := p.encode() // the state machine would reject a large profile only after the custom data has changed
 	if err != nil {
@@ -97,7 +113,7 @@ func (s *Server) setProfile(c *call, body profileRequest) error {
 			return err
 		}
 	}
-	if err := s.deps.Accounts.SetProfile(c.ctxFor(fmt.Sprintf("%q", body.profile)), c.who.User, b); err != nil {
+	if err := s.deps.Accounts.SetProfile(c.ctxFor(body.content()), c.who.User, b); err != nil {
 		return err
 	}
 	card, err := s.deps.Accounts.Card(c.ctx(), &c.who, c.who.User)

@@ -18,6 +18,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/internal/geotag"
 	"github.com/chatnode/chatnode/internal/sniff"
 	"github.com/chatnode/chatnode/service/guest"
 	"github.com/chatnode/chatnode/shard/router"
@@ -62,14 +63,15 @@ func (c *call) picture(read func(context.Context) ([]byte, error)) error {
 	if c.query.Get("v") == version {
 		caching = "private, max-age=31536000, immutable"
 	}
+	picture = geotag.Stripped(picture) // releases up to 0.9.0 stored the location
 	return c.transfer(func() {
-		setFileHeaders(c, sniff.At(bytes.NewReader(picture)).Type, `"`+version+`"`)
+		setFileHeaders(c, sniff.At(bytes.NewReader(picture)).Type, `"`+chat.PictureVersion(picture)+`"`)
 		c.Response().Header().Set(echo.HeaderCacheControl, caching)
 		http.ServeContent(c.Response(), c.Request(), "", time.Time{}, bytes.NewReader(picture))
 	})
 }
 
-// readPicture returns the validated image in the body of a PUT request, or nil for a DELETE request.
+// readPicture returns the validated image in the body of a PUT request without its location, or nil for a DELETE request.
 func (c *call) readPicture() (picture []byte, err error) {
 	if c.Request().Method == http.MethodDelete {
 		return nil, nil
@@ -93,7 +95,13 @@ func (c *call) readPicture() (picture []byte, err error) {
 	if err := c.reverify(); err != nil {
 		return nil, err
 	}
-	return picture, c.acquireSlot()
+	if err := c.acquireSlot(); err != nil {
+		return nil, err
+	}
+	if geotag.Remove(picture) == geotag.MayRemain {
+		return nil, invalid("the image may contain a GPS location that cannot be removed; save a copy without metadata, and upload that")
+	}
+	return picture, nil
 }
 
 type avatarAnswer struct {
@@ -155,14 +163,4 @@ func (s *Server) setOwnPicture(c *call) error {
 		err = s.deps.Accounts.SetPicture(c.ctx(), c.who.User, picture, b)
 	}
 	return c.ok(avatarAnswer{p.Avatar}, err)
-}
-
-// checkAvatar returns the avatar to store with a new profile. If the client sends the path of any version of the user's
-// uploaded image, the current avatar is kept.
-func (s *Server) checkAvatar(c *call, avatar string) (string, error) {
-	if strings.HasPrefix(avatar, c.ownPicturePath()) {
-		p, err := s.ownProfile(c)
-		return p.Avatar, err
-	}
-	return avatar, require(avatar == "" || isWebAddress(avatar), fmt.Sprintf("avatar must be an https URL of at most %d characters", profileTextMax))
 }

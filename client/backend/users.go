@@ -131,14 +131,29 @@ func (c *Client) Profile(ctx context.Context, user chat.UserID) (p client.Profil
 	return p, err
 }
 
-// SetProfile replaces the Name, About and Avatar of the user p.User. The user's custom data changes only if p.Data is not empty.
-// SetProfile requires [Config.Secret].
+// SetProfile changes those of the fields Name, About, Avatar and Data of the user p.User that are not empty. To clear a field, use
+// [Client.UpdateProfile]. SetProfile requires [Config.Secret].
 func (c *Client) SetProfile(ctx context.Context, p client.Profile) error {
-	body := map[string]any{"name": p.Name, "about": p.About, "avatar": p.Avatar}
-	if p.Data != "" {
-		body["data"] = p.Data
+	ifSet := func(text string) *string {
+		if text == "" {
+			return nil
+		}
+		return &text
 	}
-	return c.putAs(ctx, p.User, "/v1/profile", body)
+	return c.UpdateProfile(ctx, p.User, ProfileUpdate{Name: ifSet(p.Name), About: ifSet(p.About), Avatar: ifSet(p.Avatar), Data: p.Data})
+}
+
+// ProfileUpdate is a change of a profile. A nil field stays as it is, and new("") clears it.
+type ProfileUpdate struct {
+	Name   *string   `json:"name,omitempty"`
+	About  *string   `json:"about,omitempty"`
+	Avatar *string   `json:"avatar,omitempty"`
+	Data   chat.Data `json:"data,omitempty"` // "" keeps the custom data, and [chat.EmptyData] removes it
+}
+
+// UpdateProfile changes or clears fields of a user's profile. It requires [Config.Secret].
+func (c *Client) UpdateProfile(ctx context.Context, user chat.UserID, update ProfileUpdate) error {
+	return c.putAs(ctx, user, "/v1/profile", update)
 }
 
 // SetProfileData replaces only the custom data of a user's profile. [chat.EmptyData] removes it. SetProfileData requires [Config.Secret].
@@ -146,7 +161,7 @@ func (c *Client) SetProfileData(ctx context.Context, user chat.UserID, data chat
 	return c.putAs(ctx, user, "/v1/profile/data", map[string]any{"data": data})
 }
 
-func (c *Client) putAs(ctx context.Context, user chat.UserID, path string, body map[string]any) error {
+func (c *Client) putAs(ctx context.Context, user chat.UserID, path string, body any) error {
 	if user == "" { // the request would change the application's own profile
 		return invalid("specify the user whose profile to change")
 	}

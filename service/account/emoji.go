@@ -7,6 +7,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/internal/customemoji"
+	"github.com/chatnode/chatnode/internal/geotag"
 )
 
 const opEmoji = "emoji"
@@ -44,6 +45,7 @@ func (s *Directory) AddEmoji(ctx context.Context, name string, image []byte, rep
 	name = customemoji.Normalize(name)
 	err := customemoji.Check(name, image)
 	if err == nil {
+		image = geotag.Stripped(image)
 		err = s.setEmoji(ctx, user.SetEmoji{Name: name, Image: image, Replace: replace})
 	}
 	return user.Emoji{Name: name, Version: chat.PictureVersion(image), Bytes: uint64(len(image))}, err

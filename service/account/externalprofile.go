@@ -10,6 +10,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/geotag"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -125,7 +126,8 @@ func (s *Provisioning) followProfile(ctx context.Context, u chat.UserID, c Exter
 	if name != "" {
 		id.Name = name
 	}
-	avatar := avatarPath(u, chat.PictureVersion(c.Picture))
+	picture := geotag.Stripped(c.Picture)
+	avatar := avatarPath(u, chat.PictureVersion(picture))
 	repaint := c.Picture != nil && avatar != ownAvatar
 	if repaint && ownAvatar != id.Avatar { // it is the user's choice, unless it comes from an import
 		if repaint, err = s.hasImportedAvatar(ctx, u, ownAvatar); err != nil {
@@ -142,7 +144,7 @@ func (s *Provisioning) followProfile(ctx context.Context, u chat.UserID, c Exter
 	switch {
 	case err != nil:
 	case repaint:
-		err = s.directory.SetPicture(ctx, u, c.Picture, b)
+		err = s.directory.SetPicture(ctx, u, picture, b)
 	case rename:
 		err = s.directory.SetProfile(ctx, u, b)
 	}

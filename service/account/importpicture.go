@@ -9,6 +9,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/geotag"
 	"github.com/chatnode/chatnode/internal/sniff"
 	"github.com/chatnode/chatnode/wire/imports"
 )
@@ -32,14 +33,15 @@ func (u *exportUpdate) picture(p *imports.Picture) imports.Outcome {
 	case !validAvatar(p.Image):
 		return imports.Malformed
 	}
-	profile, version := u.was.Profile, chat.PictureVersion(p.Image)
+	picture := geotag.Stripped(p.Image)
+	profile, version := u.was.Profile, chat.PictureVersion(picture)
 	if u.next.Profile != nil { // it has a new name
 		profile = u.next.Profile
 	}
 	if profile = withField(profile, "avatar", avatarPath(id, version)); len(profile) > user.ProfileBytesMax {
 		return imports.Kept
 	}
-	u.next.Profile, u.next.ProfileWas, u.next.Picture = profile, u.was.Profile, p.Image
+	u.next.Profile, u.next.ProfileWas, u.next.Picture = profile, u.was.Profile, picture
 	u.next.Exported.PictureID, u.next.Exported.PictureVersion = p.ID, version
 	return imports.Updated
 }

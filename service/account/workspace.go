@@ -9,6 +9,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/geotag"
 	"github.com/chatnode/chatnode/internal/readcache"
 	"github.com/chatnode/chatnode/internal/sniff"
 )
@@ -45,6 +46,7 @@ func (s *Directory) SetWorkspace(ctx context.Context, c user.SetWorkspace) error
 	case max(image.Width, image.Height) > chat.PictureSideMax:
 		return chat.E(op, chat.TooLarge, fmt.Sprintf("the logo must be at most %d pixels wide and high: choose a smaller image", chat.PictureSideMax), nil)
 	}
+	c.Logo = geotag.Stripped(c.Logo)
 	_, err := s.do(ctx, op, user.WorkspaceKey, c)
 	s.workspace.Forget(user.WorkspaceKey)
 	return err

@@ -91,7 +91,7 @@ var rows = []row{
 	{path: "client", rank: 40, only: []string{
 		"wire", "chat", "merkle", "sealed", "internal/emoji", "internal/mono", "internal/humanize", "internal/sabotage",
 		"internal/atomicfile", "internal/jsonapi", "internal/searchquery", "internal/searchtext", "internal/sniff", "internal/stall", "internal/wake",
-		"internal/disk", "internal/rtt", "internal/markdown", "internal/mention",
+		"internal/disk", "internal/rtt", "internal/markdown", "internal/mention", "internal/geotag",
 	}},
 	{path: "client/backend", rank: 41, only: []string{"client", "auth", "wire", "chat", "merkle", "internal"}},
 	{path: "api", rank: 40},

@@ -13,6 +13,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/internal/geotag"
 	"github.com/chatnode/chatnode/internal/sniff"
 	"github.com/chatnode/chatnode/service/files"
 	"github.com/chatnode/chatnode/service/files/quorum"
@@ -248,6 +249,7 @@ func (s *Service) SetPreview(ctx context.Context, ref Ref, picture []byte) error
 	case info.Width == 0:
 		return chat.E(op, chat.Invalid, "the preview must be a JPEG, PNG, GIF or WebP image", nil)
 	}
+	picture = geotag.Stripped(picture)
 	a, err := s.writer(ctx, ref)
 	switch {
 	case err != nil, a.File.By == ref.User && a.File.Preview > 0:

@@ -35,7 +35,12 @@ func TestGuides(t *testing.T) {
 
 	t.Run("profile data outlives the profile, and the client fails over", func(t *testing.T) {
 		check(t, app.SetProfileData(ctx, "ann", `{"team":"<support>"}`))
-		check(t, app.SetProfile(ctx, client.Profile{User: "ann", Name: "Ann"})) // the request of a released client
+		check(t, app.SetProfile(ctx, client.Profile{User: "ann", Name: "Ann"}))
+		check(t, app.SetProfile(ctx, client.Profile{User: "ann", About: "Likes tea"}))
+		if p, err := app.Profile(ctx, "ann"); err != nil || p.About != "Likes tea" {
+			t.Errorf("the profile is %+v, %v", p, err)
+		}
+		check(t, app.UpdateProfile(ctx, "ann", backend.ProfileUpdate{About: new("")}))
 		p, err := app.Profile(ctx, "ann")
 		var data struct{ Team string }
 		if err != nil || p.Data.Decode(&data) != nil || p.Name != "Ann" || data.Team != "<support>" {

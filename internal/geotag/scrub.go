@@ -1,4 +1,4 @@
-package preview
+package geotag
 
 import (
 	"bytes"
@@ -13,6 +13,7 @@ import (
 type scrubber struct {
 	changed bool
 	skipped bool // a location was left in place because its structure is corrupt
+	visited int  // Exif directories and their entries; see [visitedMax]
 }
 
 func (s *scrubber) fill(data []byte, with byte) {
@@ -150,6 +151,9 @@ const (
 	entryBytes    = 12
 	entriesMax    = 500
 	valueBytesMax = 1024
+
+	// visitedMax bounds the work for a crafted file, in which thousands of TIFF headers share long chains of directories.
+	visitedMax = 100_000
 )
 
 // exif empties the GPS directory of each image of each TIFF structure.
@@ -162,19 +166,32 @@ func (s *scrubber) exif(data []byte) {
 		seen := map[int64]bool{}
 		for directory := t.u32(4); directory >= 8 && !seen[directory]; {
 			seen[directory] = true
-			entries := t.entries(directory)
+			entries := s.entries(t, directory)
 			for _, entry := range entries {
 				if t.u16(entry) == tagGPS {
 					s.gpsDirectory(t, t.u32(entry+8))
 				}
+			}
+			if s.visited > visitedMax {
+				s.skipped = true
+				return
 			}
 			directory = t.u32(directory + 2 + int64(len(entries))*entryBytes)
 		}
 	}
 }
 
+// entries is like [tiff.entries], but returns none once the work exceeds [visitedMax].
+func (s *scrubber) entries(t tiff, directory int64) (offsets []int64) {
+	if s.visited <= visitedMax {
+		offsets = t.entries(directory)
+	}
+	s.visited += 1 + len(offsets)
+	return offsets
+}
+
 func (s *scrubber) gpsDirectory(t tiff, directory int64) {
-	entries := t.entries(directory)
+	entries := s.entries(t, directory)
 	if directory < 8 || len(entries) == 0 {
 		return
 	}
