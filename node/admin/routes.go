@@ -113,7 +113,7 @@ func Routes(d Deps) []api.Route {
 		a.post("app-token", authz.Role(0), http.StatusOK, a.appToken), // accepts a restricted administrator: the new token keeps the restrictions
 		a.read("users", authz.Role(auth.RoleRead|auth.RoleApp), a.users),
 		a.post("users", authz.FullAdmin, http.StatusCreated,
-			a.recent(a.onUser(a.addUser, "password", "admin", "roles", "bot", "guest", "key_name", "scopes", "ticket"))),
+			a.recent(a.onUser(a.addUser, "password", "admin", "roles", "bot", "guest", "key_name", "scopes", "ticket", "adopt"))),
 		a.post("users/disable", authz.Role(auth.RoleApp), http.StatusOK, a.onUser(a.exceptAdmins(a.disableUser), "disabled")),
 		a.post("users/delete", authz.Role(auth.RoleApp), http.StatusOK, a.onUser(a.exceptAdmins(a.deleteUser), "erase")),
 		a.post("users/guest", authz.Role(auth.RoleApp), http.StatusOK, a.onUser(a.convertUser, "guest")),

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"net/http"
+	"reflect"
 	"slices"
 	"time"
 
@@ -19,7 +20,8 @@ import (
 type UserRequest struct {
 	User     chat.UserID `json:"user"`
 	Password string      `json:"password,omitempty"`
-	Admin    *bool       `json:"admin,omitempty"`    // add: if nil, only the first account is an administrator
+	Admin    *bool       `json:"admin,omitempty"`    // add: if nil, only the cluster's first user is an administrator
+	Adopt    bool        `json:"adopt,omitempty"`    // add: let the application use a registered account
 	Roles    []string    `json:"roles,omitempty"`    // admin: grant these roles instead of full rights
 	Bot      bool        `json:"bot,omitempty"`      // add: create a bot, which authenticates with an API key
 	Guest    *bool       `json:"guest,omitempty"`    // add, guest: whether the user is a guest
@@ -170,7 +172,22 @@ func (a *admin) onUser(change func(*http.Request, UserRequest) (any, error), use
 	}
 }
 
+func (a *admin) adoptUser(r *http.Request, req UserRequest) (any, error) {
+	if !reflect.DeepEqual(req, UserRequest{User: req.User, Adopt: true}) {
+		return nil, chat.E("user", chat.Invalid, "adopt changes nothing else about an account: omit the other fields", nil)
+	}
+	adopted, err := a.Accounts.Adopt(r.Context(), req.User)
+	if err != nil {
+		return nil, err
+	}
+	a.by(r).Info("let the application use a registered account", "user", string(req.User))
+	return answerOf(adopted), nil
+}
+
 func (a *admin) addUser(r *http.Request, req UserRequest) (any, error) {
+	if req.Adopt {
+		return a.adoptUser(r, req)
+	}
 	if len(req.Roles) > 0 {
 		return nil, chat.E("user", chat.Invalid, "roles cannot be set when adding a user: add the user first, then assign roles with /v1/admin/users/admin", nil)
 	}

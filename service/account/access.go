@@ -1,10 +1,12 @@
 package account
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/singleflight"
@@ -38,6 +40,8 @@ const (
 const (
 	adminVerdict chat.DeviceID = "admin name" // see [Access.reserveAdminName]
 	linksVerdict chat.DeviceID = "own links"  // see [Access.LinksSuspended]
+
+	chosenVerdict chat.DeviceID = "chosen name" // confirmed if the application may use the name; see [Access.isChosen]
 )
 
 // Access decides whether a correctly signed token has been revoked, and closes the connections of revoked tokens. It is safe for
@@ -49,6 +53,8 @@ type Access struct {
 	reading singleflight.Group // lets concurrent requests with the same credential share one read
 	unseen  chan chat.UserID   // the users with external tokens who are waiting for [Access.LookAtUsers]
 
+	namesShared atomic.Bool // see [sharedNames]
+
 	mu       sync.Mutex // guards verdicts
 	verdicts *lru.Map[user.SessionID, verdict]
 }
@@ -59,6 +65,9 @@ type verdict struct {
 	status    user.Status
 	confirmed bool // the verdict came from the leader of the user's Raft group
 	assumed   bool // this process has never been able to read the credential from a replica
+
+	registration chat.ClientID // the request that created the account, if this process has ever read it
+	onlyTokens   bool          // the user is known only through external tokens
 }
 
 func (v verdict) live() bool { return v.status != user.StatusRevoked }
@@ -85,6 +94,7 @@ func (s *Access) remember(id user.SessionID, v verdict) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if old, _ := s.verdicts.Get(id); !old.at.After(v.at) {
+		v.registration = cmp.Or(v.registration, old.registration)
 		s.verdicts.Put(id, v)
 	}
 }
@@ -119,6 +129,9 @@ func (s *Access) Live(p auth.Principal) error {
 func (s *Access) Current(p auth.Principal) (auth.Principal, error) {
 	p = s.followToken(p)
 	v, err := s.liveWithin(p, verdictLife)
+	if err == nil {
+		err = s.checkOwner(p, v)
+	}
 	guest := v.status == user.StatusGuest || p.Guest && !p.Provisional && !v.confirmed
 	possible := !p.Admin && p.Roles == 0
 	p.Provisional = possible && !guest && v.assumed && p.Epoch == 0 && s.deps.Store.Level() >= fsm.Level6
@@ -198,10 +211,11 @@ func (s *Access) verify(id user.SessionID, isKey bool) (verdict, error) {
 	switch {
 	case err == nil:
 		v.status, v.confirmed = statusOf(&known, id), true
+		v.registration, v.onlyTokens = known.Request, known.Request.IsZero() && known.Flags&user.Bot == 0
 	case isKey:
 		return v, errKeyUnverified(err)
 	default:
-		v.status, v.assumed = s.statusWithoutLeader(context.Background(), id)
+		v = s.verdictWithoutLeader(context.Background(), id, v.at)
 	}
 	s.remember(id, v)
 	if id.Epoch == 0 && !known.Exists && user.ValidName(id.User) {
@@ -210,28 +224,29 @@ func (s *Access) verify(id user.SessionID, isKey bool) (verdict, error) {
 	return v, nil
 }
 
-// statusWithoutLeader returns the least access that a credential has according to the replicas that respond. If none does, the last
+// verdictWithoutLeader returns the least access that a credential has according to the replicas that respond. If none does, the last
 // verdict stands, and a credential that this process has never seen is assumed to be valid.
-func (s *Access) statusWithoutLeader(ctx context.Context, id user.SessionID) (status user.Status, assumed bool) {
-	status, assumed = user.StatusMember, true
+func (s *Access) verdictWithoutLeader(ctx context.Context, id user.SessionID, at time.Time) verdict {
+	v := verdict{at: at, status: user.StatusMember, assumed: true}
 	if last, seen := s.cached(id); seen { // the replicas may not have applied the last change yet
-		status, assumed = last.status, last.assumed
+		v.status, v.assumed, v.registration = last.status, last.assumed && last.live(), last.registration
 		if !last.live() {
-			return status, false
+			return v
 		}
 	}
 	ctx, cancel := context.WithTimeout(ctx, replicaWait)
 	defer cancel()
 	for _, known := range askReplicas(ctx, s.backend, user.AccountQuery{User: id.User}) {
-		assumed = false
+		v.assumed, v.registration = false, cmp.Or(v.registration, known.Request)
 		switch {
 		case known.Epoch >= id.Epoch && !isLive(&known, id): // a replica may not have applied the sign-in yet
-			return user.StatusRevoked, false
+			v.status = user.StatusRevoked
+			return v
 		case known.Flags&user.Guest != 0:
-			status = user.StatusGuest
+			v.status = user.StatusGuest
 		}
 	}
-	return status, assumed
+	return v
 }
 
 func statusOf(known *user.Known, id user.SessionID) user.Status {
@@ -301,12 +316,15 @@ func (s *Access) lookAtQueued(ctx context.Context) {
 }
 
 func (s *Access) look(ctx context.Context, u chat.UserID) error {
+	if u == sharedNames {
+		return s.recordSharedNames(ctx)
+	}
 	id, at := user.SessionID{User: u}, s.deps.Now()
 	known, err := ask(ctx, s.backend, user.AccountQuery{User: u, Level: wire.Leader})
 	if err != nil {
 		return err
 	}
-	s.remember(id, verdict{at: at, status: statusOf(&known, id), confirmed: true})
+	s.remember(id, verdict{at: at, status: statusOf(&known, id), confirmed: true, registration: known.Request})
 	if known.Exists || !user.ValidName(u) {
 		return nil // the name cannot be registered, so it needs no reservation
 	}

@@ -44,7 +44,7 @@ type Deps struct {
 	Findable     usersearch.Reach // the widest visibility that users can have in user search
 	NoPasswords  bool             // users can sign in only with SSO or with a link from an operator
 	Mailer       *email.Mailer    // nil if email is disabled
-	// First makes a user the first administrator of the cluster, and reports false if there already is one.
+	// First records a user as the first one that an operator has added, and reports false if that was someone else.
 	First func(ctx context.Context, u chat.UserID) (bool, error)
 	// SignedOut, if not nil, is called after this process has revoked sessions of a user.
 	SignedOut func(chat.UserID)

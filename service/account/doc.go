@@ -18,6 +18,8 @@
 //	N5  At feature level 3 or later, a user who registers a name cannot read anything that was shared with that name
 //	    before.
 //	N6  Only an identity provider can disable, demote or delete the last enabled administrator.
+//	N7  Until an administrator adopts it, an account that was registered with an invitation accepts no token that an application has signed.
+//	    If the application's own users have IDs that could be registered, it cannot add the account to conversations or write to it either.
 //
 // # Invite links
 //

@@ -75,7 +75,7 @@ func keyOf(u chat.UserID, s *user.Session) auth.SessionToken {
 	return auth.SessionToken{User: u, Device: s.Device, Epoch: s.Epoch, Scopes: s.Scopes}
 }
 
-func (s *Provisioning) noteHandle(ctx context.Context, op, handle string, u chat.UserID) error {
+func (s backend) noteHandle(ctx context.Context, op, handle string, u chat.UserID) error {
 	_, err := s.do(ctx, op, handle, user.ClaimHandle{Handle: handle, User: u})
 	return err
 }

@@ -4,11 +4,16 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
+	"time"
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
 )
 
@@ -32,7 +37,7 @@ func newProvisioning(b backend, access *Access, signIn *SignIn, directory *Direc
 
 // Add creates an account on behalf of an operator. If a user already connects under this name with externally issued tokens, Add sets the
 // password for that user. If password is "", the user cannot sign in with a password yet. If admin is nil, the account is an administrator
-// only if it is the first one that an operator adds.
+// only if no one else has used the cluster yet.
 func (s *Provisioning) Add(ctx context.Context, name, password string, admin *bool) (*user.Account, error) {
 	return s.addByOperator(ctx, name, password, admin, false)
 }
@@ -79,14 +84,48 @@ func (s *Provisioning) initialFlags(ctx context.Context, u chat.UserID, admin *b
 	if guest {
 		return user.Guest, nil
 	}
-	first, err := s.deps.First(ctx, u)
 	if admin == nil {
-		admin = &first
+		return s.adminIfFirst(ctx, u)
 	}
-	if err != nil || !*admin {
+	if _, err := s.deps.First(ctx, u); err != nil || !*admin {
 		return 0, err
 	}
 	return user.Admin, nil
+}
+
+// adminIfFirst looks for other users before it claims the first place, so that one of several concurrent requests wins. The claim alone
+// is not enough, because only accounts that an operator adds make it.
+func (s *Provisioning) adminIfFirst(ctx context.Context, u chat.UserID) (user.Flags, error) {
+	inUse, unknown := s.hasOtherUsers(ctx, u, leaderWait) // briefly, because an unavailable Raft group must not delay every later account
+	first, err := s.deps.First(ctx, u)
+	if first && unknown != nil {
+		inUse, err = s.hasOtherUsers(ctx, u, proposeWait)
+	}
+	if err != nil || !first || inUse {
+		return 0, err
+	}
+	return user.Admin, nil
+}
+
+// hasOtherUsers reports whether the cluster has an account other than u's, or a conversation. An application's users may have no accounts.
+func (s *Provisioning) hasOtherUsers(ctx context.Context, u chat.UserID, wait time.Duration) (bool, error) {
+	isOther := func(a user.Account) bool { return a.User != u && a.User != cliUser }
+	return router.WithStableMap(s.deps.Store, func(m *shard.Map) (bool, error) {
+		for _, g := range m.Holders() {
+			accounts, err := router.AskGroup(ctx, s.deps.Store, g, user.AccountsQuery{}, wait)
+			if err != nil || slices.ContainsFunc(accounts, isOther) {
+				return true, err
+			}
+			if s.deps.Store.Level() < fsm.Level4 {
+				continue
+			}
+			page, err := router.AskGroup(ctx, s.deps.Store, g, reads.ConversationsQuery{Limit: 1}, wait)
+			if err != nil || len(page.List) > 0 || page.Next != "" {
+				return true, err
+			}
+		}
+		return false, nil
+	})
 }
 
 // Reset sets a user's password and revokes all of the user's sessions.

@@ -163,11 +163,8 @@ func (s *Provisioning) add(ctx context.Context, u chat.UserID, r Registration, a
 		return nil, cmp.Or(err, taken())
 	}
 	if !operator {
-		if used, err := s.used(ctx, u); err != nil || used || u == cliUser {
-			return nil, cmp.Or(err, taken())
-		}
-		if admin, err := ask(ctx, s.backend, user.HandleQuery{Handle: adminHandle(u)}); err != nil || admin != "" {
-			return nil, cmp.Or(err, taken())
+		if err := s.checkFree(ctx, u); err != nil {
+			return nil, err
 		}
 	}
 	var hash string
@@ -186,7 +183,7 @@ func (s *Provisioning) add(ctx context.Context, u chat.UserID, r Registration, a
 	var flags user.Flags
 	if operator {
 		flags, err = s.initialFlags(ctx, u, admin, r.guest)
-	} else {
+	} else if err = s.markChosen(ctx, u, r.Request); err == nil {
 		flags, err = guestFlag(r.guest), s.vacate(ctx, u)
 	}
 	if err != nil {
@@ -197,6 +194,20 @@ func (s *Provisioning) add(ctx context.Context, u chat.UserID, r Registration, a
 		s.giveBack(ctx, invitation, u)
 	}
 	return &user.Account{User: u, Flags: flags, Password: hash}, err
+}
+
+// checkFree rejects the registration of a name that has no account, but is reserved or in use with tokens.
+func (s *Provisioning) checkFree(ctx context.Context, u chat.UserID) error {
+	if err := checkChoice(u); err != nil {
+		return err
+	}
+	if used, err := s.used(ctx, u); err != nil || used {
+		return cmp.Or(err, taken())
+	}
+	if admin, err := ask(ctx, s.backend, user.HandleQuery{Handle: adminHandle(u)}); err != nil || admin != "" {
+		return cmp.Or(err, taken())
+	}
+	return nil
 }
 
 // useInvitation consumes an invitation, if one is needed, and returns the handle (a stored row) that records the use. Two concurrent

@@ -10,11 +10,18 @@ import (
 
 func TestRejectedUserDoesNotCountAsTheFirst(t *testing.T) {
 	h := open(t, account.Invite)
-	h.apply(user.Register{User: "ann"}) // has connected with a token
 	_, err := h.Add(t.Context(), "ann", "short", nil)
 	h.expect(chat.Invalid, err)
 	if bob, err := h.Add(t.Context(), "bob", "", nil); err != nil || bob.Flags&user.Admin == 0 {
 		t.Errorf("Add = %+v, %v, want the first administrator", bob, err)
+	}
+}
+
+func TestUserWithTokensCountsAsTheFirst(t *testing.T) {
+	h := open(t, account.Invite)
+	h.apply(user.Register{User: "ann"}) // has connected with a token
+	if bob, err := h.Add(t.Context(), "bob", "", nil); err != nil || bob.Flags&user.Admin != 0 {
+		t.Errorf("Add = %+v, %v, want an ordinary user", bob, err)
 	}
 }
 

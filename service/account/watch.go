@@ -299,7 +299,7 @@ func (w *watcher) closeRevokedWithoutLeader(ctx context.Context, logins []*user.
 				continue
 			}
 			checks.Go(func() error {
-				if status, _ := w.statusWithoutLeader(ctx, l.SessionID); lost(status) { // the replica may only lack a new session
+				if status := w.verdictWithoutLeader(ctx, l.SessionID, at).status; lost(status) { // the replica may only lack a new session
 					w.remember(l.SessionID, verdict{at: at, status: status})
 					w.enforce(l, status)
 				}

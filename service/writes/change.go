@@ -105,6 +105,15 @@ func namesGiven(req wire.Request) (names []chat.UserID) {
 	return names
 }
 
+// recipientsOf is like [namesGiven], and includes the other member of a direct conversation that the request may create.
+func recipientsOf(req wire.Request, caller chat.UserID) []chat.UserID {
+	names := namesGiven(req)
+	if t := req.Type(); t == wire.Send || t == wire.Create {
+		names = append(names, chat.DirectPeer(req.Head().Conv, caller))
+	}
+	return names[:min(len(names), resolvedMax)]
+}
+
 // ProposeChecked is the second half of [Changes.Propose]. It does not block.
 func (c Changes) ProposeChecked(req wire.Request, check MemberCheck, user chat.UserID, device chat.DeviceID, now time.Time, done func(*wire.Reply, error)) {
 	if check.err != nil {

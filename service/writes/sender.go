@@ -20,8 +20,9 @@ import (
 // Sender takes messages and edits from a validated request to the Raft log. The WebSocket and HTTP APIs of a node share one Sender. They
 // call [Sender.Prepare] and then [Sender.Submit] for each [Outgoing]. All methods are safe for concurrent use.
 type Sender struct {
-	linksRegister func(context.Context, chat.UserID) (bool, error)
-	checkInviter  func(*auth.Principal, wire.Request) error
+	linksRegister   func(context.Context, chat.UserID) (bool, error)
+	checkInviter    func(*auth.Principal, wire.Request) error
+	checkRecipients func(*auth.Principal, []chat.UserID) error
 
 	backend  Backend
 	files    Files
@@ -43,6 +44,8 @@ type SenderDeps struct {
 	LinksRegister func(context.Context, chat.UserID) (bool, error)
 	// CheckInviter rejects a request that creates or accepts an invite link whose creator has lost access. It may be nil.
 	CheckInviter func(*auth.Principal, wire.Request) error
+	// CheckRecipients rejects an application's request for users whom it may have mistaken for its own. It may be nil.
+	CheckRecipients func(*auth.Principal, []chat.UserID) error
 
 	Backend  Backend
 	Files    Files    // nil if file uploads are disabled
@@ -60,7 +63,7 @@ func NewSender(deps SenderDeps) *Sender {
 	return &Sender{
 		backend: deps.Backend, files: deps.Files, previews: deps.Previews, privacy: cmp.Or(deps.Privacy, new(Privacy)),
 		inDoubt: inDoubt{of: make(map[orderKey][]*message)}, reports: deps.Reports, beforeSend: deps.BeforeSend, linksRegister: deps.LinksRegister,
-		checkInviter: deps.CheckInviter, userGroups: deps.UserGroups, identities: deps.Identities,
+		checkInviter: deps.CheckInviter, userGroups: deps.UserGroups, identities: deps.Identities, checkRecipients: deps.CheckRecipients,
 	}
 }
 
@@ -74,6 +77,11 @@ func (s *Sender) Check(who *auth.Principal, req wire.Request, now time.Time) err
 	}
 	if s.checkInviter != nil {
 		if err := s.checkInviter(who, req); err != nil {
+			return err
+		}
+	}
+	if s.checkRecipients != nil && who.IsApp() {
+		if err := s.checkRecipients(who, recipientsOf(req, who.User)); err != nil {
 			return err
 		}
 	}

@@ -352,6 +352,9 @@ func TestInvitationsCreateGuestsOnlyIfAsked(t *testing.T) {
 			t.Fatal(err)
 		}
 		w.must("", "POST", "/v1/register", `{"user":"by-admin-%t","password":"correct horse","invitation":%q}`, guest, made.Invitation)
+		for _, by := range []string{"link", "admin"} { // so that the test can sign their tokens
+			w.must("root", "POST", "/v1/admin/users", `{"user":"by-%s-%t","adopt":true}`, by, guest)
+		}
 		w.expect(200, "", fmt.Sprint("by-link-", guest), "GET", "/v1/conversations/project/entries", "")
 		w.expect(status, "", fmt.Sprint("by-link-", guest), "GET", "/v1/conversations/general/entries", "")
 		w.expect(status, "", fmt.Sprint("by-admin-", guest), "GET", "/v1/conversations/general/entries", "")

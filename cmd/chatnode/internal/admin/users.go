@@ -61,9 +61,9 @@ func (a *app) userAddCommand() *cobra.Command {
 		Short: "Create a user account, or an API key for a bot",
 		Long: `Create an account and print a generated password, which the user should change.
 Use --password-file to set the password yourself, or --link to let the user
-choose it. The first user that you add becomes an administrator. If USER has so
-far authenticated only with tokens, the command adds a password to that existing
-user.
+choose it. Without --admin, the user becomes an administrator only if the cluster
+has no other account and no conversation. If USER has so far authenticated only
+with tokens, the command adds a password to that existing user.
 
 With --bot, print an API key instead. The bot sends the key as its bearer token.
 Each run of the command creates an additional key.`,
@@ -72,6 +72,7 @@ Each run of the command creates an additional key.`,
 		Args: cobra.ExactArgs(1),
 	}
 	cmd.Flags().Bool("admin", false, "grant full administrator rights; --admin=false withholds them from the first user")
+	cmd.Flags().BoolVar(&req.Adopt, "adopt", false, "accept your application's tokens and requests for USER, who has registered with an invitation")
 	cmd.Flags().Bool("guest", false, "create a guest, who can use only the conversations that they are added to")
 	cmd.Flags().BoolVar(&req.Bot, "bot", false, "create a bot, which authenticates with an API key")
 	cmd.Flags().StringVar(&req.Key, "key-name", "", "label for the bot's API key")
@@ -93,7 +94,7 @@ func (a *app) credentialCommand(cmd *cobra.Command, path string, req *admin.User
 			return cli.UsageError("--link cannot be used with --bot, because a bot authenticates with an API key")
 		case req.Bot && cli.FlagText(cmd, "admin") == "true":
 			return cli.UsageError("--admin cannot be used with --bot, because an API key has no administrator rights")
-		case !req.Bot:
+		case !req.Bot && !req.Adopt:
 			req.Password, generated, err = newPassword(cmd, req.Ticket)
 		}
 		return err
@@ -109,6 +110,9 @@ func (a *app) credentialCommand(cmd *cobra.Command, path string, req *admin.User
 		var got admin.UserAnswer
 		if err := c.Post(ctx, path, req, &got); err != nil {
 			return err
+		}
+		if req.Adopt {
+			return nil
 		}
 		if req.Guest != nil && !got.Guest {
 			return fmt.Errorf("the node runs an older version that has no guests, and %s is now a member: disable the account, and upgrade the cluster", got.User)
