@@ -89,6 +89,8 @@ func (n *base) startClientServer(ctx context.Context, client net.Listener, feeds
 		Reports:       writes.NewReports(b, chat.ConvID(n.cfg.Reports.Conv)),
 		BeforeSend:    n.startBeforeSend(),
 		UserGroups:    usergroup.NewExpander(b, b.RoundTrip()),
+
+		CheckRecipients: n.accounts.CheckRecipients,
 	})
 	sessions := session.DefaultConfig()
 	deps := &session.Deps{
@@ -194,9 +196,9 @@ func (n *base) handler(
 	// Anyone may open a WebSocket connection. Each frame has its own rule.
 	routes := append(admin.Routes(operators), api.Route{Methods: []string{http.MethodGet}, Path: "/v1/ws", Rule: authz.Anyone, Handler: socket})
 	routes = append(routes, n.routes...)
+	routes = append(routes, admin.MetricsRoute(operators, obs.MetricsHandler(n.metrics.Registry, n.log)))
 	for path, h := range map[string]http.Handler{
 		"/v1/asyncapi.json": ws.AsyncAPI(),
-		"/metrics":          obs.MetricsHandler(n.metrics.Registry, n.log),
 		"/healthz":          http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { answerText(w, http.StatusOK, "ok") }),
 		"/readyz":           http.HandlerFunc(n.serveReady),
 	} {

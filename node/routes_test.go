@@ -47,6 +47,7 @@ func TestRoutesRequireATokenUnlessPublic(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		r.Host = "chat.example.org" // metrics need no token at a loopback address
 		res, err := client.Do(r)
 		if err != nil {
 			t.Fatal(err)

@@ -54,11 +54,15 @@ func (t *Target) scrape(ctx context.Context, url string, pattern *regexp.Regexp)
 	if err != nil {
 		return nil, err
 	}
+	req.Header.Set("Authorization", "Bearer "+t.Token)
 	resp, err := t.HTTP.Do(req)
 	if err != nil {
 		return nil, err
 	}
 	defer resp.Body.Close()
+	if resp.StatusCode != http.StatusOK {
+		return nil, fmt.Errorf("the node returned %s", resp.Status)
+	}
 	page, err := io.ReadAll(resp.Body)
 	for _, m := range pattern.FindAllSubmatch(page, -1) {
 		v, malformed := strconv.ParseFloat(string(m[1]), 64)

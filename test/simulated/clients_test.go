@@ -24,6 +24,9 @@ type object = map[string]any
 
 func token(user string) string { return launch.Token([]byte(sim.Secret), user, "") }
 
+// metricsToken is needed because no simulated client is on a node's own machine.
+func metricsToken() string { return launch.Token([]byte(sim.Secret), "operator", "admin") }
+
 func mint(p auth.Principal, issued time.Time, life time.Duration) string {
 	return must(must(auth.NewHS256([]byte(sim.Secret), "")).Mint(p, issued, life))
 }

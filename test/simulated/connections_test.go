@@ -24,7 +24,7 @@ import (
 
 // links returns to how many other nodes a node is connected, and how many it considers down.
 func (c *cluster) links(m *sim.Machine) (up, down int) {
-	_, text, err := c.try(m, "", "GET", "/metrics", "", nil)
+	_, text, err := c.try(m, metricsToken(), "GET", "/metrics", "", nil)
 	check(c.t, err)
 	for line := range strings.Lines(string(text)) {
 		switch {

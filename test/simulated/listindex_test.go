@@ -28,7 +28,7 @@ const (
 )
 
 func (c *cluster) metric(m *sim.Machine, name string) float64 {
-	_, text, err := c.try(m, "", "GET", "/metrics", "", nil)
+	_, text, err := c.try(m, metricsToken(), "GET", "/metrics", "", nil)
 	check(c.t, err)
 	return must(strconv.ParseFloat(string(regexp.MustCompile(`\n` + regexp.QuoteMeta(name) + ` (\S+)`).FindSubmatch(text)[1]), 64))
 }

@@ -20,7 +20,7 @@ import (
 func (c *cluster) work() (requests, rows float64) {
 	sample := regexp.MustCompile(`(?m)^chatnode_(peer_requests|state_rows_read)_total(?:\{kind="(\w+)"\})? (\S+)$`)
 	for _, m := range c.Nodes {
-		_, text, err := c.try(m, token("ops"), "GET", "/metrics", "", nil)
+		_, text, err := c.try(m, metricsToken(), "GET", "/metrics", "", nil)
 		check(c.t, err)
 		for _, match := range sample.FindAllStringSubmatch(string(text), -1) {
 			n := must(strconv.ParseFloat(match[3], 64))

@@ -146,7 +146,11 @@ func (c *chatting) wantStatus(from *sim.Machine, survives int, reason string) {
 
 func (c *chatting) wantResponse(from *sim.Machine, path string, status int, text string) {
 	c.t.Helper()
-	got, body, err := c.try(from, token(from.ID()), "GET", path, "", nil)
+	bearer := token(from.ID())
+	if path == "/metrics" {
+		bearer = metricsToken()
+	}
+	got, body, err := c.try(from, bearer, "GET", path, "", nil)
 	if err != nil || got != status || !strings.Contains(string(body), text) {
 		c.t.Errorf("%s returned %d, %s, %v, want %d with %q", path, got, body, err, status, text)
 	}

@@ -167,6 +167,7 @@ func scrape(ctx context.Context, client *http.Client, address string) (counts, e
 	if err != nil {
 		return nil, err
 	}
+	req.Header.Set("Authorization", "Bearer "+launch.Token([]byte(sim.Secret), "operator", "admin"))
 	req.Header.Set("Accept-Encoding", "identity")
 	resp, err := client.Do(req)
 	if err != nil {

@@ -11,5 +11,7 @@ spec:
   podMetricsEndpoints:
     - port: client
       interval: 15s
+      authorization: # a token with the role read; see docs/operations/docker-and-kubernetes.md#monitoring
+        credentials: {name: chatnode-metrics, key: token}
       relabelings: # alerts name the instance, and a pod's IP address changes
         - {action: replace, sourceLabels: [__meta_kubernetes_pod_name], targetLabel: instance}
