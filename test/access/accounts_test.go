@@ -111,7 +111,8 @@ func TestProfileKeepsOmittedFields(t *testing.T) {
 		w.must("ann", "PUT", "/v1/profile", step.body)
 		var got fields
 		w.statusOf(t, w.token(t, "bob"), "GET", "/v1/users/ann", "", &got)
-		if got.Avatar, _, _ = strings.Cut(got.Avatar, "?"); got != step.want {
+		got.Avatar, _, _ = strings.Cut(got.Avatar, "?")
+		if got != step.want {
 			t.Errorf("after %s, the profile is %+v, want %+v", step.body, got, step.want)
 		}
 		w.expect(map[bool]int{true: 404, false: 200}[got.Avatar == ""], "", "bob", "GET", "/v1/users/ann/picture", "")
