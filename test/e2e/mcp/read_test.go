@@ -100,7 +100,7 @@ func TestReading(t *testing.T) {
 		t.Fatalf("the name matches %v", tea)
 	}
 	page := a.call("read_conversation", object{"conversation": "tea", "after": tea[0]["unread_after"]})
-	if !slices.Equal(page.texts(), []string{edited, hostile}) {
+	if !slices.Equal(page.texts(), []string{edited, strings.ReplaceAll(hostile, "\x1b", "[U+001B]")}) {
 		t.Fatalf("the conversation has %q", page.texts())
 	}
 	first := page.Messages[0]

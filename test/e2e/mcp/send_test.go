@@ -5,7 +5,6 @@ package mcp
 import (
 	"bytes"
 	"fmt"
-	"io"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -14,9 +13,6 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/fsm"
-	"github.com/chatnode/chatnode/service/writes"
-	"github.com/chatnode/chatnode/wire"
 )
 
 // The assistant writes where ann has allowed it, and nowhere else. That marks nothing as read, and notifies only the people it names.
@@ -115,23 +111,4 @@ func TestRetriesCreateNoDuplicate(t *testing.T) {
 	a.fails("send_message", object{"conversation": "tea", "text": "two"}, "creates no duplicate")
 	a.call("send_message", object{"conversation": "tea", "text": "two"})
 	equal(t, "messages", a.call("read_conversation", object{"conversation": "tea"}).texts(), []string{"one", "two"})
-}
-
-// A proxy rejects keep_unread, as a node does until its upgrade is finalized. The message is sent without that option.
-func TestSendingBelowFeatureLevel9(t *testing.T) {
-	t.Parallel()
-	w := newWorkspace(t)
-	w.signInThroughProxy(sendRoute, func(rw http.ResponseWriter, r *http.Request, node http.Handler) {
-		body, _ := io.ReadAll(r.Body)
-		if bytes.Contains(body, []byte("keep_unread")) {
-			problem := wire.ProblemOf(writes.CheckLevel(fsm.Level8, &wire.SendRequest{KeepUnread: true}))
-			http.Error(rw, string(wire.AppendProblem(nil, &problem)), http.StatusBadRequest)
-			return
-		}
-		r.Body = io.NopCloser(bytes.NewReader(body))
-		node.ServeHTTP(rw, r)
-	})
-	a := w.assistant("--send-to", "tea")
-	a.call("send_message", object{"conversation": "tea", "text": "one"})
-	equal(t, "messages", a.call("read_conversation", object{"conversation": "tea"}).texts(), []string{"one"})
 }

@@ -79,9 +79,10 @@ func (c *session) messagesOf(ctx context.Context, current []currentMessage) []me
 	return list
 }
 
-// keepText reduces the text to at most count characters, beginning at an offset in characters.
+// keepText reduces the text to at most count characters, beginning at an offset in characters. It reveals the text first,
+// because that makes it longer.
 func (m *message) keepText(offset, count uint) {
-	text := []rune(m.Text)
+	text := []rune(reveal(m.Text))
 	text = text[min(offset, uint(len(text))):]
 	if uint(len(text)) > count {
 		text, m.Truncated = text[:count], true

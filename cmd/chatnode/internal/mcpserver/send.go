@@ -45,6 +45,9 @@ func (s *Server) sendMessage(ctx context.Context, c *session, in sendInput) (sen
 	if strings.TrimSpace(in.Text) == "" {
 		return sent{}, errors.New("nothing was sent, because the text is empty")
 	}
+	if reveal(in.Text) != in.Text { // the user who approves the call could not see what it sends
+		return sent{}, errors.New("nothing was sent, because the text contains invisible characters: remove them")
+	}
 	path, err := conversationPath(in.Conversation)
 	if err != nil {
 		return sent{}, err
@@ -55,13 +58,10 @@ func (s *Server) sendMessage(ctx context.Context, c *session, in sendInput) (sen
 	}
 	m := client.Message{
 		ID: s.messageID(in), Conv: in.Conversation, Text: in.Text, ContentType: "text/markdown", Mentions: mentions,
-		Target: in.Thread, ThreadOnly: in.Thread != 0, KeepUnread: true,
+		Target: in.Thread, ThreadOnly: in.Thread != 0,
+		KeepUnread: true, // for a node of release 0.9.0
 	}
 	ack, err := c.api.Send(ctx, m)
-	if reason, _ := chat.ReasonOf(err); reason == chat.ReasonUpgradeRequired { // below feature level 9, every message marks its conversation as read
-		m.KeepUnread = false
-		ack, err = c.api.Send(ctx, m)
-	}
 	if err != nil && wire.FaultOf(chat.CodeOf(err)).Retry {
 		return sent{}, fmt.Errorf("the message may have been sent, but a call with the same arguments within an hour creates no duplicate: %w", err)
 	}

@@ -94,5 +94,5 @@ func explain(err error) error {
 	case chat.Unavailable, chat.Timeout, chat.Canceled, chat.ShuttingDn, chat.Busy, chat.RateLimited:
 		text += ". Try again later; the assistant needs no restart"
 	}
-	return errors.New(text)
+	return errors.New(reveal(text))
 }
