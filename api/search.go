@@ -13,7 +13,7 @@ import (
 func (q *query) search() *wire.SearchRequest {
 	req := &wire.SearchRequest{Text: q.Get("q"), Zone: q.Get("zone"), Place: q.Get("page"), Limit: q.number("limit", 1, wire.HitsMax)}
 	req.Conv, req.Prefix, req.Public = q.conv(), q.flag("prefix"), q.flag("public")
-	req.Operators, req.Languages = q.flag("operators"), q.Get("languages")
+	req.Languages = q.Get("languages")
 	return req
 }
 

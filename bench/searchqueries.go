@@ -143,7 +143,7 @@ func (k queryKind) supportedBy(c *client.Client) bool {
 // query searches for the words or their prefixes.
 func (k queryKind) query(words string) client.SearchQuery {
 	if k.letters == 0 {
-		return client.SearchQuery{Text: words, Operators: k.operators}
+		return client.SearchQuery{Text: words}
 	}
 	prefixes := strings.Fields(words)
 	for i, word := range prefixes {

@@ -5,7 +5,6 @@ import (
 	"context"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 	"unicode/utf8"
 
@@ -22,23 +21,17 @@ const (
 	snippetBytes   = 300
 )
 
-// terms are the conditions of a search query. Words match as substrings, ignoring case, accents and character width.
+// terms are the conditions of a search query.
 type terms struct {
-	words             []searchtext.Folded
-	senders           []chat.UserID
 	afterMS, beforeMS int64
-
-	matcher *searchquery.Matcher // if set, the server's rules replace words and senders
+	matcher           *searchquery.Matcher
 }
 
 func termsOf(q SearchQuery, zone *time.Location, self chat.UserID) (terms, error) {
 	if !utf8.ValidString(q.Text) {
 		return terms{}, fault("search", chat.InvalidUTF8, "the search query is not valid UTF-8", nil)
 	}
-	if !q.Operators && q.Languages == "" {
-		return parseTerms(q.Text, zone)
-	}
-	t, err := searchquery.Parse(q.Text, searchquery.Options{Zone: zone, Prefix: q.Prefix, Operators: q.Operators, Self: self, Languages: q.Languages})
+	t, err := searchquery.Parse(q.Text, searchquery.Options{Zone: zone, Prefix: q.Prefix, Self: self, Languages: q.Languages})
 	if err != nil {
 		return terms{}, err
 	}
@@ -46,41 +39,17 @@ func termsOf(q SearchQuery, zone *time.Location, self chat.UserID) (terms, error
 	return terms{afterMS: t.AfterMS, beforeMS: t.BeforeMS, matcher: m}, err
 }
 
-func parseTerms(query string, zone *time.Location) (t terms, err error) {
-	for _, part := range searchquery.Parts(false).FindAllString(query, -1) {
-		name, value, _ := strings.Cut(part, ":")
-		at, dated := wire.ParseDate(value, zone)
-		switch name = strings.ToLower(name); {
-		case name == "from" && value != "":
-			t.senders = append(t.senders, chat.UserID(strings.TrimPrefix(value, "@")))
-		case name == "after" && dated:
-			t.afterMS = at.UnixMilli()
-		case name == "before" && dated:
-			t.beforeMS = at.UnixMilli()
-		default:
-			if phrase := strings.TrimSpace(strings.Trim(part, `"“”„‟«»「」『』`)); phrase != "" {
-				t.words = append(t.words, searchtext.NewFolded(phrase))
-			}
-		}
-	}
-	if len(t.words)+len(t.senders) == 0 && t.afterMS == 0 && t.beforeMS == 0 {
-		return t, fault("search", chat.Invalid, "the search query is empty: enter at least one word or filter", nil)
-	}
-	return t, nil
-}
-
 // hit reports whether a message matches all terms, and returns an excerpt around the first match.
 func (t *terms) hit(e *chat.Entry, notes []chat.Note) (h chat.Hit, ok bool) {
 	body, searchable := textsOf(e, notes)
-	text := string(searchable)
-	if text == "" || t.senders != nil && !slices.Contains(t.senders, e.Sender) || e.TimeMS < t.afterMS || t.beforeMS != 0 && e.TimeMS >= t.beforeMS {
+	if inPeriod := e.TimeMS >= t.afterMS && (t.beforeMS == 0 || e.TimeMS < t.beforeMS); len(searchable) == 0 || !inPeriod {
 		return h, false
 	}
-	marks, ok := t.match(e, searchable)
+	marks, ok := t.matcher.Match([]byte(e.Sender), searchable, len(e.Structure().Attachments) > 0)
 	if !ok {
 		return h, false
 	}
-	text = string(searchtext.Shown(body, searchable, marks))
+	text := string(searchtext.Shown(body, searchable, marks))
 	slices.SortFunc(marks, func(a, b chat.Span) int { return a.From - b.From })
 	from := 0
 	if len(marks) > 0 && len(text) > snippetBytes {
@@ -104,21 +73,6 @@ func (t *terms) hit(e *chat.Entry, notes []chat.Note) (h chat.Hit, ok bool) {
 	return h, true
 }
 
-func (t *terms) match(e *chat.Entry, text []byte) (marks []chat.Span, ok bool) {
-	if t.matcher != nil {
-		return t.matcher.Match([]byte(e.Sender), text, len(e.Structure().Attachments) > 0)
-	}
-	folded := searchtext.NewFolded(string(text))
-	for _, word := range t.words {
-		span, ok := folded.Find(word)
-		if !ok {
-			return nil, false
-		}
-		marks = append(marks, span)
-	}
-	return marks, true
-}
-
 func runeStart(s string, at int) int {
 	for at > 0 && at < len(s) && !utf8.RuneStart(s[at]) {
 		at--
@@ -137,7 +91,7 @@ func (c *Client) searchPrivate(ctx context.Context, q SearchQuery, zone *time.Lo
 		return found, err
 	}
 	info, err := c.Info(ctx, q.Conv)
-	if err != nil || t.matcher != nil && !t.matcher.Covers(q.Conv, info.Title) {
+	if err != nil || !t.matcher.Covers(q.Conv, info.Title) {
 		return found, err
 	}
 	before, err := strconv.ParseUint(cmp.Or(q.Before, strconv.FormatUint(uint64(info.Head+1), 10)), 10, 64)

@@ -15,8 +15,8 @@ import (
 
 // SearchQuery holds the parameters of a full-text search.
 type SearchQuery struct {
-	// Text consists of words, "quoted phrases" and the filters from:USER, after:DATE and before:DATE, such as
-	// before:2026-03-01. A message must match all of them.
+	// Text consists of words, "quoted phrases" and the operators from:USER, from:me, in:CONVERSATION, has:link, has:file, -word, after:DATE
+	// and before:DATE, such as before:2026-03-01. A message must match all of them. Quoted text is never an operator.
 	Text string
 	// Prefix makes each unquoted word match as a prefix, for search as you type. A server without the feature
 	// "prefix" matches whole words.
@@ -26,8 +26,7 @@ type SearchQuery struct {
 	Before string         // pagination cursor from the previous page
 	Zone   *time.Location // time zone of the dates in Text; nil means time.Local
 
-	// Operators enables in:CONVERSATION, from:me, has:link, has:file and -word in Text. It requires the server feature
-	// "search_operators", except in a private conversation.
+	// Operators has no effect, because operators are always enabled.
 	Operators bool
 	// Languages makes unquoted words match in their other forms, such as plurals. It is a list such as "de,en". A server
 	// without the feature "search_operators" ignores it.
@@ -39,24 +38,20 @@ type SearchQuery struct {
 
 // Search returns one page of matching messages that the user can read, most recent first.
 //
-// A private conversation is searched only if q.Conv specifies it. That search runs on this device. Unless
-// q.Operators or q.Languages is set, it also matches substrings of words.
+// A private conversation is searched only if q.Conv specifies it. That search runs on this device.
 func (c *Client) Search(ctx context.Context, q SearchQuery) (wire.Found, error) {
 	zone := cmp.Or(q.Zone, time.Local)
 	if chat.IsPrivate(q.Conv) {
 		return c.searchPrivate(ctx, q, zone)
-	}
-	if q.Operators && !slices.Contains(c.Welcome().Features, "search_operators") { // an older server would take them for words
-		return wire.Found{}, fault("search", chat.Invalid, "search operators require feature level 5 (see chatnode upgrade)", nil).
-			WithReason(chat.ReasonUpgradeRequired)
 	}
 	if q.Public && q.Conv == "" && !slices.Contains(c.Welcome().Features, "search_public") { // an older server would ignore it
 		return wire.Found{}, fault("search", chat.Invalid, "searching all public channels requires feature level 7 (see chatnode upgrade)", nil).
 			WithReason(chat.ReasonUpgradeRequired)
 	}
 	return c.searchService(ctx, &wire.SearchRequest{
-		Header: in(q.Conv), Text: resolveDates(q.Text, zone, q.Operators), Prefix: q.Prefix, Limit: uint64(max(q.Limit, 0)), Place: q.Before,
-		Operators: q.Operators, Languages: q.Languages, Public: q.Public,
+		Header: in(q.Conv), Text: resolveDates(q.Text, zone), Prefix: q.Prefix, Limit: uint64(max(q.Limit, 0)), Place: q.Before,
+		Languages: q.Languages, Public: q.Public,
+		Operators: true, // for a node of release 0.9.0
 	})
 }
 
@@ -70,8 +65,8 @@ func (c *Client) searchService(ctx context.Context, req *wire.SearchRequest) (wi
 
 // resolveDates replaces each date in a query with the timestamp of its start in zone. The client does this because
 // the local time zone has no name that the client could send, and older nodes support only fixed offsets.
-func resolveDates(query string, zone *time.Location, operators bool) string {
-	return searchquery.Parts(operators).ReplaceAllStringFunc(query, func(part string) string {
+func resolveDates(query string, zone *time.Location) string {
+	return searchquery.Parts.ReplaceAllStringFunc(query, func(part string) string {
 		name, date, _ := strings.Cut(part, ":")
 		if at, ok := wire.ParseDate(date, zone); ok && (strings.EqualFold(name, "before") || strings.EqualFold(name, "after")) {
 			return name + ":" + at.Format(time.RFC3339Nano)

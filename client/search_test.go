@@ -21,7 +21,7 @@ func TestResolveDates(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := resolveDates(c.Query, zone, false); got != c.Want {
+		if got := resolveDates(c.Query, zone); got != c.Want {
 			t.Errorf("%q in %s = %q, want %q", c.Query, c.Zone, got, c.Want)
 		}
 	}

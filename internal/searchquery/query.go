@@ -33,7 +33,7 @@ type Terms struct {
 	// Nodes know the following fields from feature level 5.
 	Conditions []Condition // all must hold, except that one in: is enough
 	Languages  []string    // the languages of the word forms
-	Self       chat.UserID // the user who searches; set only if operators are enabled
+	Self       chat.UserID // the user who searches
 }
 
 // Kind is what a [Condition] tests. Nodes send these numbers to each other.
@@ -65,7 +65,6 @@ type Options struct {
 	// word. Quoted words must match exactly, except for the last one while the closing quote is missing.
 	Prefix bool
 
-	Operators bool        // enables in:, has:, from:me and negation
 	Self      chat.UserID // the meaning of "me"
 	Languages string      // comma-separated language tags, whose word forms match; unknown ones are ignored
 }
@@ -75,32 +74,20 @@ const (
 	phraseOrWord = `[` + quotes + `][^` + quotes + `]*.?|[^\s\v\x85\pZ]+`
 )
 
-var (
-	plainPart    = regexp.MustCompile(phraseOrWord)
-	operatorPart = regexp.MustCompile(`-?(?i:(?:in|from):[#~@]?)?` + phraseOrWord)
-	negated      = regexp.MustCompile(`^-[\pL\pN\p{So}#@` + quotes + `]`) // but not --force or ->
-)
+// Parts splits a query into words, phrases and operators.
+var Parts = regexp.MustCompile(`-?(?i:(?:in|from):[#~@]?)?` + phraseOrWord)
 
-// Parts returns the pattern that splits a query into words, phrases and operators.
-func Parts(operators bool) *regexp.Regexp {
-	if operators {
-		return operatorPart
-	}
-	return plainPart
-}
+var negated = regexp.MustCompile(`^-[\pL\pN\p{So}#@` + quotes + `]`) // but not --force or ->
 
-// Parse parses a search query, which consists of words, "phrases", from:USER, after:DATE and before:DATE. A date is 2026-03-01, 2026-03 or
-// 2026 in the given time zone, or an RFC 3339 timestamp. The operator `after:` includes the given day, and the operator `before:` excludes
-// it.
+// Parse parses a search query, which consists of words, "phrases" and the operators from:, in:, has:, after:, before: and -word. A date is
+// 2026-03-01, 2026-03 or 2026 in the given time zone, or an RFC 3339 timestamp. The operator `after:` includes the given day, and the
+// operator `before:` excludes it.
 func Parse(text string, o Options) (t Terms, err error) {
 	if len(text) > QueryBytesMax {
 		return t, refuse("the search query is too long: the limit is 1000 bytes").WithReason(chat.ReasonSearchTooLong)
 	}
-	t.Languages = knownLanguages(o.Languages)
-	if o.Operators {
-		t.Self = o.Self
-	}
-	for _, part := range Parts(o.Operators).FindAllString(text, -1) {
+	t.Languages, t.Self = knownLanguages(o.Languages), o.Self
+	for _, part := range Parts.FindAllString(text, -1) {
 		if err := t.add(part, o); err != nil {
 			return t, err
 		}
@@ -109,7 +96,7 @@ func Parse(text string, o Options) (t Terms, err error) {
 }
 
 func (t *Terms) add(part string, o Options) error {
-	exclude := o.Operators && negated.MatchString(part)
+	exclude := negated.MatchString(part)
 	if exclude {
 		part = part[1:]
 	}
@@ -121,10 +108,8 @@ func (t *Terms) add(part string, o Options) error {
 		return t.After(value, o.Zone)
 	case name == "before:":
 		return t.Before(value, o.Zone)
-	case o.Operators && (name == "from:" || name == "in:" || name == "has:"):
+	case name == "from:", name == "in:", name == "has:":
 		return t.addFilter(name, value, exclude)
-	case name == "from:":
-		return t.AddSender(value)
 	}
 	words, quoted, closed := unquote(part)
 	c := Condition{Kind: Words, Text: words, Exclude: exclude, Prefix: o.Prefix && !closed && !exclude, Forms: !quoted && len(t.Languages) > 0}

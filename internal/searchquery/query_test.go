@@ -16,13 +16,13 @@ import (
 type vector struct {
 	Query, Languages, Body, Sender string
 	Conv                           chat.ConvID
-	Plain, Prefix, File            bool
+	Prefix, File                   bool
 	Want                           string // the body with its highlights in braces, "no match", or the reason of an error
 }
 
 func (v vector) run() string {
 	var m *searchquery.Matcher
-	terms, err := searchquery.Parse(v.Query, searchquery.Options{Zone: time.UTC, Prefix: v.Prefix, Operators: !v.Plain, Self: "ann", Languages: v.Languages})
+	terms, err := searchquery.Parse(v.Query, searchquery.Options{Zone: time.UTC, Prefix: v.Prefix, Self: "ann", Languages: v.Languages})
 	if err == nil {
 		m, err = terms.Compile()
 	}

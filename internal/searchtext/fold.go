@@ -1,14 +1,11 @@
 package searchtext
 
 import (
-	"bytes"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
 	"golang.org/x/text/unicode/norm"
-
-	"github.com/chatnode/chatnode/chat"
 )
 
 // Fold normalizes text as search does, by removing differences in case, accents and character width.
@@ -23,43 +20,6 @@ func Fold(text string) string {
 		}
 	}
 	return norm.NFC.String(string(out)) // recompose, because half-width kana have separate sound marks
-}
-
-// Folded is a text after [Fold], with each run of white space reduced to one space. It remembers where its characters came from.
-type Folded struct {
-	text   string
-	source []chat.Span // for each byte of text, the character of the original text
-}
-
-// NewFolded folds a text.
-func NewFolded(text string) Folded {
-	var out []byte
-	var source []chat.Span
-	var to int
-	for from := 0; from < len(text); from = to {
-		to = from + max(norm.NFKC.NextBoundaryInString(text[from:], true), 1)
-		char := Fold(text[from:to])
-		if char != "" && strings.TrimSpace(char) == "" {
-			char = " "
-			if bytes.HasSuffix(out, []byte(" ")) {
-				continue
-			}
-		}
-		out = append(out, char...)
-		for range len(char) {
-			source = append(source, chat.Span{From: from, To: to})
-		}
-	}
-	return Folded{string(out), source}
-}
-
-// Find returns the first occurrence of `part` as byte offsets in the original text. An empty part is never found.
-func (f Folded) Find(part Folded) (span chat.Span, ok bool) {
-	i := strings.Index(f.text, part.text)
-	if i < 0 || part.text == "" {
-		return span, false
-	}
-	return chat.Span{From: f.source[i].From, To: f.source[i+len(part.text)-1].To}, true
 }
 
 // Ignored reports whether r is an accent or an invisible character. Such characters are dropped when words are compared.

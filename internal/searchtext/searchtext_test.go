@@ -37,13 +37,3 @@ func TestVectors(t *testing.T) {
 		}
 	}
 }
-
-func TestFindReturnsOffsetsInTheOriginal(t *testing.T) {
-	const text = "Große\n  Cafe\u0301s mit ｶﾞｽ"
-	for part, want := range map[string]string{"GROSSE café": "Große\n  Cafe\u0301", "ガ": "ｶﾞ", "tea": "", "\u200b": ""} {
-		span, ok := searchtext.NewFolded(text).Find(searchtext.NewFolded(part))
-		if got := text[span.From:span.To]; got != want || ok != (want != "") {
-			t.Errorf("%q matches %q (%v), want %q", part, got, ok, want)
-		}
-	}
-}

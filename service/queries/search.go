@@ -33,7 +33,7 @@ func SearchQuery(req *wire.SearchRequest, who *auth.Principal, level fsm.Level) 
 	if q.Public = req.Public && req.Conv == "" && !who.Guest; q.Public && level < fsm.Level7 {
 		return q, level.Require(fsm.Level7, "search", "searching all public channels")
 	}
-	o := searchquery.Options{Zone: zone, Prefix: req.Prefix && level >= fsm.Level3, Operators: req.Operators, Self: who.User}
+	o := searchquery.Options{Zone: zone, Prefix: req.Prefix && level >= fsm.Level3, Self: who.User}
 	if level >= fsm.Level5 {
 		o.Languages = req.Languages
 	}

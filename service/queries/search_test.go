@@ -26,7 +26,7 @@ func TestPrefixesAreWholeWordsBelowLevel3(t *testing.T) {
 
 func TestSearchOperatorsBelowLevel5(t *testing.T) {
 	for text, works := range map[string]bool{"kettles": true, "from:me": true, "tea in:a": false, "tea -pot": false, "has:file": false} {
-		q, err := queries.SearchQuery(&wire.SearchRequest{Text: text, Operators: true, Languages: "en"}, &auth.Principal{User: "ann"}, fsm.Level4)
+		q, err := queries.SearchQuery(&wire.SearchRequest{Text: text, Languages: "en"}, &auth.Principal{User: "ann"}, fsm.Level4)
 		if reason, _ := chat.ReasonOf(err); works && err != nil || !works && reason != chat.ReasonUpgradeRequired {
 			t.Errorf("%s: %v", text, err)
 		}

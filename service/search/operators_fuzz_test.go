@@ -19,7 +19,7 @@ func FuzzOperators(f *testing.F) {
 	f.Add("has:link Häuser luces", "Haus luz www.example.org", false)
 	f.Add("سيارة -\xff", "والسيارات", true)
 	f.Fuzz(func(t *testing.T, query, text string, prefix bool) {
-		terms, err := searchquery.Parse(query, searchquery.Options{Zone: time.UTC, Prefix: prefix, Operators: true, Self: "ann", Languages: "ar,de,en,es"})
+		terms, err := searchquery.Parse(query, searchquery.Options{Zone: time.UTC, Prefix: prefix, Self: "ann", Languages: "ar,de,en,es"})
 		var m *matcher
 		if err == nil {
 			m, err = compile(terms)

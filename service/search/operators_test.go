@@ -14,7 +14,7 @@ import (
 
 func withOperators(t *testing.T, user chat.UserID, text string) search.Query {
 	t.Helper()
-	terms, err := searchquery.Parse(text, searchquery.Options{Zone: time.UTC, Prefix: true, Operators: true, Self: user, Languages: "en,ar"})
+	terms, err := searchquery.Parse(text, searchquery.Options{Zone: time.UTC, Prefix: true, Self: user, Languages: "en,ar"})
 	if err != nil {
 		t.Fatal(err)
 	}

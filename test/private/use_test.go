@@ -108,13 +108,15 @@ func messages(s *scene) {
 	s.same("who reacted", who, []chat.Reactor{{User: ann.user, Text: "🦒"}})
 
 	var hits []string
-	for h, err := range bob.SearchAll(s.ctx, client.SearchQuery{Conv: s.conv, Text: "H", Limit: 1}) {
+	for h, err := range bob.SearchAll(s.ctx, client.SearchQuery{Conv: s.conv, Text: "-oops", Limit: 1}) {
 		s.ok(err)
 		hits = append(hits, fmt.Sprint(h.Title, h.Marks, h.Text))
 	}
-	s.same("hits", hits, []string{"Plans[{1 2}]*hi*", "Plans[{0 1}]Hello wide world"})
-	for text, want := range map[string]int{"worlds in:plans": 1, "world in:other": 0, "world -wide": 0, "world has:link": 0} {
-		s.same(text, len(must(bob.Search(s.ctx, client.SearchQuery{Conv: s.conv, Text: text, Operators: true, Languages: "en"})).Hits), want)
+	s.same("hits", hits, []string{"Plans[]*hi*", "Plans[]Hello wide world"})
+	found := must(bob.Search(s.ctx, client.SearchQuery{Conv: s.conv, Text: "WI", Prefix: true}))
+	s.same("the marks of a prefix", found.Hits[0].Marks, []chat.Span{{From: 6, To: 10}})
+	for text, want := range map[string]int{"worlds in:plans": 1, "world in:other": 0, "world -wide": 0, "world has:link": 0, "from:me": 1} {
+		s.same(text, len(must(bob.Search(s.ctx, client.SearchQuery{Conv: s.conv, Text: text, Languages: "en"})).Hits), want)
 	}
 	feed := must(bob.Feed(s.ctx, client.FeedQuery{Conversations: 1, Entries: 20}))
 	if !slices.ContainsFunc(feed.Pages[0].Entries, func(e chat.Entry) bool { return e.Body.Text == "*hi*" }) {

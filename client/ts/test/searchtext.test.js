@@ -21,11 +21,11 @@ test("a search of a private conversation finds file names", async () => {
 });
 
 /** Runs a vector as internal/searchquery/query_test.go does. */
-async function run({ query, body, plain, prefix, languages, file, sender = "bob", conv = "team-7" }) {
+async function run({ query, body, prefix, languages, file, sender = "bob", conv = "team-7" }) {
   const title = file && JSON.stringify({ attachments: [{ name: "a.pdf" }] });
   const read = async () => ({ title: "Tea time", entries: [{ type: "message", seq: 2, time: Date.UTC(2027), sender, text: body, title }] });
   const highlighted = ({ text, marks }) => marks.reduceRight((s, { from, to }) => `${s.slice(0, from)}{${s.slice(from, to)}}${s.slice(to)}`, text);
-  const found = search(read, [conv], { ...resolveDates(query, "UTC", !plain), operators: !plain, prefix, languages }, "ann");
+  const found = search(read, [conv], { ...resolveDates(query, "UTC"), prefix, languages }, "ann");
   return found.then(({ hits }) => (hits.length ? highlighted(hits[0]) : "no match"), (error) => error.reason);
 }
 

@@ -210,8 +210,8 @@ func draftsAndPrefixesOverHTTP(w, _ writer) {
 	}
 	expect("GET", "/v1/search?conv=routes&q=whi", "", http.StatusOK, `"hits":[]`)
 	expect("GET", "/v1/search?conv=routes&q=whi&prefix=true", "", http.StatusOK, "Which tea?")
-	expect("GET", "/v1/search?q=teas+in:routes+-from:me&operators=true&languages=en", "", http.StatusOK, "Which tea?")
-	expect("GET", "/v1/search?q=has:tea&operators=true", "", http.StatusBadRequest, "has:link")
+	expect("GET", "/v1/search?q=teas+in:routes+-from:me&languages=en", "", http.StatusOK, "Which tea?")
+	expect("GET", "/v1/search?q=has:tea", "", http.StatusBadRequest, "has:link")
 	expect("PUT", "/v1/drafts/routes", `{"text":"Oolong"}`, http.StatusOK, `"version":`)
 	expect("PUT", "/v1/drafts/routes", `{"text":"Sencha"}`, http.StatusConflict, "another device")
 	expect("GET", "/v1/drafts", "", http.StatusOK, "Oolong")

@@ -276,7 +276,7 @@ export class Sealed implements Sealer {
    * default.
    */
   async search(text: string, { convs, zone, ...query }: Query & { convs?: string[]; zone?: string } = {}): Promise<Found> {
-    return this.find(convs ?? (await this.conversations()), { ...query, text: resolveDates(text, zone, query.operators).text });
+    return this.find(convs ?? (await this.conversations()), { ...query, text: resolveDates(text, zone).text });
   }
 
   /** Used by the client to handle a request for a private conversation. */

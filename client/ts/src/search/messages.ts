@@ -6,7 +6,7 @@ import { findPeople } from "../people.js";
 import type { Found } from "../protocol.js";
 import type { Sealed } from "../sealed/sealed.js";
 import { resolveNames, type Person, type Place, type Resolved } from "./displayed-names.js";
-import { finished, usesOperators } from "./operators.js";
+import { finished } from "./operators.js";
 
 const emptyPagesMax = 10;
 
@@ -51,8 +51,7 @@ export async function searchMessages(client: Client, query: string, scope: Searc
   });
   if (ambiguous) return { hits: [], ambiguous };
   const unjoined = conv || local ? undefined : await scope.unjoined?.(text);
-  // A server without operators still runs other queries. The client rejects those that it would misread.
-  const options = { before, prefix: true, operators: client.has("search_operators") || usesOperators(text), languages: languagesOf(text, scope.language) };
+  const options = { before, prefix: true, languages: languagesOf(text, scope.language) };
   const page = encrypted
     ? ((await client.sealed()) as Sealed).search(text, { convs: encrypted, ...options })
     : client.search(text, { conv: conv || unjoined, ...options, ...(scope.public && client.has("search_public") && { public: true }) });

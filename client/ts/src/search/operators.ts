@@ -1,11 +1,7 @@
 // Recognizes search operators in what the user is typing. The server and the SDK interpret them.
 import { searchParts } from "../dates.js";
 
-const partsOf = (text: string): string[] => text.match(searchParts(true)) ?? [];
-
-/** Returns whether a query means something else to a server without the feature `search_operators`. */
-export const usesOperators = (text: string) =>
-  partsOf(text).some((part) => /^(in:|has:|from:(@?me$|["“„«「])|-[\p{L}\p{N}\p{So}#@"“”„‟«»「」『』])/iu.test(part));
+const partsOf = (text: string): string[] => text.match(searchParts) ?? [];
 
 /** Returns whether a query says where to search. */
 export const namesConversation = (text: string) => partsOf(text).some((part) => /^in:/i.test(part));
@@ -26,7 +22,7 @@ export function namedBy(part: string) {
 
 /** Replaces parts of a query. `replace` gets each part and the plain words after it, and returns how many parts its text stands for. */
 export async function replaceParts(text: string, replace: (part: string, following: string[]) => Promise<{ text: string; used: number } | undefined>) {
-  const parts = [...text.matchAll(searchParts(true))];
+  const parts = [...text.matchAll(searchParts)];
   let [result, at] = ["", 0];
   for (let i = 0; i < parts.length; i++) {
     const rest = parts.slice(i + 1).map(([part]) => part);

@@ -42,7 +42,7 @@ func readMentions(ctx context.Context, c *session, in mentionsInput) (hitList, e
 }
 
 func searchMessages(ctx context.Context, c *session, in searchInput) (hitList, error) {
-	query := url.Values{"q": {in.Query}, "operators": {"true"}, "zone": {time.Now().Format("-07:00")}}
+	query := url.Values{"q": {in.Query}, "operators": {"true"}, "zone": {time.Now().Format("-07:00")}} // a node of 0.9.0 needs "operators"
 	return c.find(ctx, "/v1/search", query, in.mentionsInput)
 }
 

@@ -34,30 +34,28 @@ func (a *app) searchCommand() *cobra.Command {
 		Use:   "search WORDS…",
 		Short: "Search the messages in your conversations",
 		Long: `List the messages that contain all the words, newest first. An argument that
-contains spaces is matched as a phrase. You can also use these filters:
+contains spaces is matched as a phrase. You can also use these operators:
 
   from:USER          messages sent by USER
-  before:2026-03-01  messages sent before that day
-  after:2026-03-01   messages sent on or after that day
-
-With --operators, these are available too:
-
+  from:me            messages that you sent
   in:NAME            messages in the conversation with that title or ID
   in:@USER           your direct messages with USER
-  from:me            messages that you sent
   has:link           messages with a link
   has:file           messages with an attachment
+  before:2026-03-01  messages sent before that day
+  after:2026-03-01   messages sent on or after that day
   -WORD              messages without WORD; also -in:, -from: and -has:
 
-Put -- before the query if one of its words begins with a hyphen.`,
+Put -- before the query if one of its words begins with a hyphen. To search for
+an operator as text, pass it with double quotes, as in '"in:ops"'.`,
 		Example: `  chatnode conversation search kettle from:bob after:2026-03
   chatnode conversation search "hot water" --conv tea
   chatnode conversation search --prefix wat kett
-  chatnode conversation search --operators -- kettle in:"Tea time" has:link -broken`,
+  chatnode conversation search -- kettle in:"Tea time" has:link -broken`,
 		Args: cobra.MinimumNArgs(1),
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		q.Text, q.Limit, q.Zone = searchText(args, q.Operators), min(max(count, 1), wire.HitsMax), time.Local
+		q.Text, q.Limit, q.Zone = searchText(args), min(max(count, 1), wire.HitsMax), time.Local
 		if conv != "" {
 			id, err := convID(conv)
 			if err != nil {
@@ -92,7 +90,7 @@ Put -- before the query if one of its words begins with a hyphen.`,
 	}
 	cmd.SetFlagErrorFunc(func(_ *cobra.Command, err error) error {
 		if _, ok := errors.AsType[*pflag.NotExistError](err); ok {
-			return fmt.Errorf("%w (to exclude a word, put it after --, as in: chatnode search --operators -- tea -green)", err)
+			return fmt.Errorf("%w (to exclude a word, put it after --, as in: chatnode search -- tea -green)", err)
 		}
 		return err
 	})
@@ -102,7 +100,8 @@ Put -- before the query if one of its words begins with a hyphen.`,
 	fs.IntVarP(&count, "lines", "n", 20, "maximum number of messages to print")
 	fs.BoolVar(&q.Prefix, "prefix", false, "also match the start of words, so that \"kett\" finds \"kettle\"")
 	fs.BoolVar(&q.Public, "public", false, "also search the public channels that you have not joined")
-	fs.BoolVar(&q.Operators, "operators", false, "enable in:, from:me, has:link, has:file and -WORD")
+	fs.Bool("operators", false, "has no effect, because operators are always enabled")
+	_ = fs.MarkHidden("operators") // fails only for an unknown flag
 	fs.StringVar(&q.Languages, "languages", "", "also match word forms such as plurals in these comma-separated languages: ar, de, en, es")
 	fs.BoolVar(&asJSON, "json", false, "print one JSON object per line")
 	clientFlags(cmd)
@@ -112,18 +111,14 @@ Put -- before the query if one of its words begins with a hyphen.`,
 // spacedOperand matches what a shell makes of in:"Tea time" and -"hot water".
 var spacedOperand = regexp.MustCompile(`^(-?(?i:in):|-)([^":@#]*\s[^":]*)$`)
 
-// laterExclusion matches an argument that is a whole query with an excluded word, as in "kettle -broken".
-var laterExclusion = regexp.MustCompile(`\s-[^\s-]`)
-
 // searchText joins the arguments into one query. It quotes arguments that contain spaces, because the shell has removed
 // the original quotes.
-func searchText(args []string, operators bool) string {
+func searchText(args []string) string {
 	parts := make([]string, len(args))
 	for i, arg := range args {
 		parts[i] = arg
 		switch {
-		case operators && laterExclusion.MatchString(arg):
-		case operators && spacedOperand.MatchString(arg):
+		case spacedOperand.MatchString(arg):
 			parts[i] = spacedOperand.ReplaceAllString(arg, `$1"$2"`)
 		case strings.ContainsFunc(strings.TrimSpace(arg), unicode.IsSpace) && !strings.ContainsAny(arg, `":`):
 			parts[i] = `"` + arg + `"`
