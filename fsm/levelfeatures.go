@@ -227,7 +227,9 @@ var levelFeatures = map[Level][]FeatureArea{
 		{"Operations", []string{"a [preferred zone](three-regions.md#choose-the-preferred-zone) for leaders"}},
 	},
 	Level10: {
-		{"", []string{"no new features yet"}},
+		{"Threads", []string{
+			"replies that are [unread for everyone](../guides/messages.md#follow-a-thread) in a ticket or a small group conversation without a title",
+		}},
 	},
 }
 

@@ -6,7 +6,7 @@ package fsm
 // Conversations; see fsm/conv.
 var (
 	TagAppend = declare(1, Level1, keyed, adds).also(6, Level2).also(14, Level3).also(54, Level4).
-			also(560, Level7).also(640, Level8).also(720, Level9)
+			also(560, Level7).also(640, Level8).also(720, Level9).also(820, Level10)
 	TagCreate                = declare(2, Level1, keyed, adds)
 	TagChangeMembers         = declare(3, Level1, keyed, overwritesSubjects(ByCommand)).also(721, Level9)
 	TagMarks                 = declare(4, Level2, keyed, advances)

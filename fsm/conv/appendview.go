@@ -30,6 +30,7 @@ type AppendView struct {
 	Controls Controls
 
 	KeepUnread bool
+	Visitor    bool
 
 	clicker    chat.UserID // for a reply to a click, the user who pressed the button; set while the command is applied
 	thread     chat.Seq    // for a reply to a reply, the thread's first message; set while the command is applied
@@ -113,6 +114,8 @@ func readMessage(tag fsm.Tag, body []byte) (v AppendView, err error) {
 			}
 		case 22:
 			v.KeepUnread = f.Uint(1) == 1
+		case 23:
+			v.Visitor = f.Uint(1) == 1
 		default:
 			f.Refuse()
 		}
@@ -130,6 +133,8 @@ func readMessage(tag fsm.Tag, body []byte) (v AppendView, err error) {
 // level returns the feature level of a message that requires at least level 2.
 func (v *AppendView) level() fsm.Level {
 	switch {
+	case v.Visitor:
+		return fsm.Level10
 	case v.KeepUnread:
 		return fsm.Level9
 	case !v.Controls.empty():
@@ -182,7 +187,7 @@ func (v *AppendView) Command() Append {
 	return Append{
 		Target: v.Target, Mentions: mentions, Attachments: v.Attachments,
 		Forward: v.Forward, Preview: v.Preview, SourceGone: v.SourceGone, ThreadOnly: v.ThreadOnly, Everyone: v.Everyone,
-		Data: v.Data, More: v.More, Rewritten: v.Rewritten, Groups: v.Groups, Controls: v.Controls, KeepUnread: v.KeepUnread,
+		Data: v.Data, More: v.More, Rewritten: v.Rewritten, Groups: v.Groups, Controls: v.Controls, KeepUnread: v.KeepUnread, Visitor: v.Visitor,
 		Conv: chat.ConvID(v.Conv), Sender: chat.UserID(v.Sender), Device: chat.DeviceID(v.Device),
 		ClientID: v.ClientID, After: v.After,
 		ContentType: string(v.ContentType), Text: string(v.Text), Direct: chat.UserID(v.Direct),

@@ -252,17 +252,57 @@ func (m *Machine) putCaughtUp(p *rows.Prefix, thread chat.Seq, user chat.UserID)
 	return cmp.Or(m.put(rows.CaughtUpKey(p, thread, user), nil), m.listFollowed(p, thread, user))
 }
 
-// listFirstFollowers writes the rows for the users who follow a thread from its start ([rows.FirstFollowers]), unless those
-// rows have already been written. Most messages never start a thread, so this is deferred until the first reply or [Follow].
+// listFirstFollowers writes the rows for the users who follow a thread from its start ([rows.FirstFollowers] and
+// [Machine.allThreadsFollowers]), unless those rows have already been written. Most messages never start a thread, so this is deferred
+// until the first reply or [Follow].
 func (m *Machine) listFirstFollowers(h *hot, thread chat.Seq) error {
 	users, err := rows.ImplicitFollowers(m.tx.W, &h.Prefix, h.ID, thread)
 	if users == nil {
 		return err
 	}
-	for _, user := range users {
+	others, othersErr := m.allThreadsFollowers(h)
+	err = cmp.Or(err, othersErr)
+	for _, user := range append(users, others...) {
 		err = cmp.Or(err, m.addFollower(h, thread, user))
 	}
 	return cmp.Or(err, m.put(rows.CaughtUpKey(&h.Prefix, thread, ""), nil))
+}
+
+// Limits of [Machine.allThreadsFollowers].
+const (
+	smallGroupMembersMax = 20   // in a larger group conversation, a thread is a side discussion
+	memberRowsReadMax    = 1000 // including those of former members
+)
+
+// allThreadsFollowers returns the members of a small group conversation who follow all of its threads, as both users of a direct conversation
+// do. Without a title, it is a direct conversation among several people, so these are all members. Otherwise they are its visitors, for
+// whom every answer is meant.
+func (m *Machine) allThreadsFollowers(h *hot) (users []chat.UserID, _ error) {
+	if m.tx.Level < fsm.Level10 || h.Kind != chat.Group || h.Members > smallGroupMembersMax {
+		return nil, nil
+	}
+	var members []chat.UserID
+	left := memberRowsReadMax
+	err := rows.Each(m.tx.W, &h.Prefix, rows.KindMember, func(user []byte, row rows.Member) bool {
+		if row.Role != chat.NoRole {
+			members = append(members, chat.UserID(user))
+		}
+		left--
+		return len(members) < h.Members && left > 0
+	})
+	if err != nil || h.Title == "" {
+		return members, err
+	}
+	for _, user := range members {
+		k, _, err := m.mark(h, []byte(user))
+		if err != nil {
+			return nil, err
+		}
+		if k.Visitor {
+			users = append(users, user)
+		}
+	}
+	return users, nil
 }
 
 // tellFollowers updates the followers of a thread for the latest entry, which is a reply. The sender, the mentioned

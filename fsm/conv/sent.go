@@ -6,9 +6,9 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// readOwn updates the read state of the user who sent the latest message. By default, sending implies that the user has read everything
-// before it; see [Machine.keepsUnread] for the exceptions. A thread-only reply does not advance the sender's read position, and does not
-// count as unread in the conversation for anyone. A scheduled message to the sender alone is a reminder, and stays unread itself.
+// readOwn updates the read state of the user who sent the latest message. Unless [Machine.keepsUnread], that reads everything before it. A
+// thread-only reply does not advance the sender's read position, and does not count as unread in the conversation for anyone. A scheduled
+// message to the sender alone is a reminder, and stays unread itself.
 func (m *Machine) readOwn(h *hot, v *AppendView) error {
 	if !m.hasFeeds() {
 		return nil
@@ -30,6 +30,7 @@ func (m *Machine) readOwn(h *hot, v *AppendView) error {
 		return err
 	}
 	k.Flags |= rows.Wrote
+	k.Visitor = k.Visitor || v.Visitor && h.Kind == chat.Group
 	k.Wrote = 0
 	if h.SlowMode() > 0 {
 		k.Wrote = m.reached(h)
@@ -52,8 +53,8 @@ func (m *Machine) readOwn(h *hot, v *AppendView) error {
 
 func (v *AppendView) scheduled() bool { return string(v.Device) == string(chat.ScheduledDevice) }
 
-// keepsUnread reports whether a message leaves everything unread that its sender has not read, in threads too. That is the case if the
-// request says so, and for a scheduled message, whose sender is not there.
+// keepsUnread reports whether a message leaves everything unread that its sender has not read, in threads too. It is false only for
+// the commands of release 0.9.0 and earlier, and below feature level 9.
 func (m *Machine) keepsUnread(v *AppendView) bool {
 	return v.KeepUnread || m.tx.Level >= fsm.Level9 && v.scheduled()
 }

@@ -57,7 +57,7 @@ func TestBeforeSendRequestCarriesEveryField(t *testing.T) {
 		"Direct":                      "the conversation ID names both users",
 		"Preview":                     "the server fetches it for a link that is in the text",
 		"Multiple":                    "a rule for votes, not content",
-		"KeepUnread":                  "it concerns only the sender's read position",
+		"KeepUnread Visitor":          "they concern only what is unread for the sender",
 		"Rewritten":                   "it results from the verdict",
 		"Users Broad TooLarge":        "user groups are expanded from the mentions after the verdict",
 	}, func(a conv.Append) any { return (&Outgoing{cmd: a}).candidate() })

@@ -61,6 +61,10 @@ type Mark struct {
 	Seen     SeenMessages
 	EmailAll bool // email notices cover every message of this group conversation, as they do in a direct one
 
+	// Visitor is set once the member has written in this group conversation with a confined token, as the visitor of a ticket does. It
+	// requires feature level 10.
+	Visitor bool
+
 	Changed bool // in memory only: the row has to be rewritten
 }
 
@@ -75,7 +79,8 @@ func (k *Mark) walk(c *flat.Codec) {
 	flat.Uint(c, &k.Wrote)
 	hasThreads := k.Behind || k.LiftedMS != 0
 	hasLists := k.Own != "" || k.Reacted != "" || k.Seen != ""
-	ofLaterLevel := k.Skipped || hasLists || k.EmailAll
+	inTicket := k.EmailAll || k.Visitor
+	ofLaterLevel := k.Skipped || hasLists || inTicket
 	extended := k.Notify != chat.NotifyDefault || hasThreads || ofLaterLevel
 	if c.More(k.Left.Seq != 0 || extended) {
 		k.Left.walk(c)
@@ -83,7 +88,7 @@ func (k *Mark) walk(c *flat.Codec) {
 	}
 	if c.More(extended) {
 		flat.Byte(c, &k.Notify)
-		c.Flags(&k.Behind, &k.Skipped, &k.EmailAll)
+		c.Flags(&k.Behind, &k.Skipped, &k.EmailAll, &k.Visitor)
 		flat.Uint(c, &k.LiftedMS)
 	}
 	if k.Skipped {

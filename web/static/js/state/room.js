@@ -61,7 +61,7 @@ export class Room extends LiveTimeline {
     return (row.kind ?? info?.kind) !== "channel" && ["open", "closed"].includes(String(info?.data?.status));
   }
 
-  /** Whether a reply can stay in its thread. In a ticket, the other side may not follow that thread, and would miss it. */
+  /** Whether a reply can stay in its thread. A ticket is one flat exchange. */
   get offersThreadOnly() {
     return this.threaded && !this.hasDeskStatus;
   }
