@@ -56,8 +56,7 @@ type Message struct {
 	// conversations.
 	Poll *chat.NewPoll
 
-	// KeepUnread leaves the messages and replies unread that the sender has not read. By default, sending marks them as read. It requires the
-	// server feature "keep_unread".
+	// KeepUnread has no effect, because sending never marks anything as read. Nodes of release 0.9.0 need it for that.
 	KeepUnread bool
 
 	// ID is the idempotency key. Messages with the same ID are stored only once, even if different processes

@@ -2,10 +2,13 @@ package conformance
 
 import (
 	"bytes"
+	"encoding/json"
 	"math/rand/v2"
 	"net/http"
 	"os"
 	"slices"
+
+	"github.com/chatnode/chatnode/internal/testkit/attentioncheck"
 )
 
 // These steps use each feature on a healthy network.
@@ -101,6 +104,25 @@ func (t *trial) readPositions() {
 	question := t.awaitMessage(t.timeline(), "Have you read this?").Position
 	t.fetch(t.peer, http.MethodPost, "/v1/marks", object{"marks": []object{{"conv": t.conv, "read": question}}})
 	t.awaitTrue("the timeline lacks the other member's receipt", func() bool { return t.show(t.timeline()).Receipts[t.peer] == question })
+
+	t.writeWithoutReading()
+}
+
+// writeWithoutReading has the client write in every way while messages are unread, which they must remain.
+func (t *trial) writeWithoutReading() {
+	backlog := attentioncheck.NewBacklog(func(user, method, path string, body, result any) {
+		response := t.fetch(user, method, path, body)
+		if result != nil {
+			t.must(json.Unmarshal(response, result))
+		}
+	}, t.conv, t.user, t.peer)
+	t.settle()
+	t.do("click", object{"view": t.timeline().name(), "seq": backlog.Offer, "value": "yes"})
+	t.do("send", object{"conv": t.conv, "message": object{"text": "A blind reply", "target": backlog.Root, "only": "thread"}})
+	t.do("send", object{"conv": t.conv, "message": object{"text": "A blind quote", "target": backlog.Root}})
+	t.send(1)
+	t.settle()
+	t.await(backlog.Check)
 }
 
 func (t *trial) typingAndPresence() {

@@ -65,8 +65,7 @@ func (w *worker) send(ctx context.Context, conv string, pick uint64, then func(e
 	}
 	body := text(w.rnd, w.l.cfg.TextBytesMax)
 	w.sent[conv]++
-	keepUnread := w.sent[conv]%3 == 0 && slices.Contains(w.cl.Welcome().Features, "keep_unread")
-	op := w.l.invoke(&check.Op{Kind: check.Append, Conv: conv, User: w.user, Device: device, MsgID: id.String(), KeepUnread: keepUnread,
+	op := w.l.invoke(&check.Op{Kind: check.Append, Conv: conv, User: w.user, Device: device, MsgID: id.String(),
 		N: w.sent[conv], Sum: messageSum(w.user, device, id.String(), body, answers)})
 	w.begin()
 	done := func(ack chat.Ack, err error) {
@@ -79,7 +78,7 @@ func (w *worker) send(ctx context.Context, conv string, pick uint64, then func(e
 			then(err)
 		}
 	}
-	m := client.Message{Conv: chat.ConvID(conv), Text: body, Target: chat.Seq(answers), ID: id, KeepUnread: keepUnread}
+	m := client.Message{Conv: chat.ConvID(conv), Text: body, Target: chat.Seq(answers), ID: id}
 	if pick%16 == 2 {
 		m.Mentions = []chat.UserID{auditor}
 	}

@@ -63,7 +63,7 @@ func TestClientCommands(t *testing.T) {
 		{name: "add a free name", user: "ann", stdin: "/add dora\n/members dora\n/quit\n", args: []string{"chat", "invites"},
 			stdout: []string{"have no account yet and were only invited: dora", "dora, invited as writer"}},
 		{name: "conversations", user: "cas", args: []string{"chat"}, stdout: []string{"CONVERSATION", "room", " 0 "}},
-		{name: "unread", user: "bob", args: []string{"chat"}, stdout: []string{"room", " 2 ", "d~ann~bob", " 1 ", "ann\n"}},
+		{name: "unread", user: "bob", args: []string{"chat"}, stdout: []string{"room", " 3 ", "d~ann~bob", " 1 ", "ann\n"}},
 		{
 			name: "chat changes messages", user: "ann", args: []string{"chat", "room"},
 			stdin:  "/edit from my terminal\n/react #3 👍\n/reply yes, one\n/delete #2\n/edit\n/react #1 👍\n/quit\n",

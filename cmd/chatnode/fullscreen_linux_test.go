@@ -136,3 +136,31 @@ func TestScreen(t *testing.T) {
 		t.Errorf("conversations: %q", out)
 	}
 }
+
+// Ann has two unread messages, and answers in line mode. That reads them only if both were printed.
+func TestLineModeReadsWhatItHasPrinted(t *testing.T) {
+	c := clustertest.Start(t, clustertest.Config{Nodes: 1, Replicas: 1, Groups: 1})
+	if _, stderr, code := talk(t, c, "bob", "first\nsecond\n", "send", "--to", "ann"); code != cli.ExitOK {
+		t.Fatal(stderr)
+	}
+	for _, tt := range []struct{ lines, want string }{{"1", `"total_unread":2`}, {"20", `"total_unread":0`}} {
+		person, process := terminal(t)
+		d := &display{more: make(chan struct{}, 1)}
+		go d.follow(person)
+		a := &cli.App{
+			Stdin: process, Stdout: process, Stderr: process,
+			Environ: []string{"CHATNODE_ADDR=" + c.Nodes[0].URL(), "CHATNODE_AUTH_SECRET_FILE=" + c.SecretFile(), "CHATNODE_USER=ann"},
+		}
+		ended := make(chan int, 1)
+		go func() { ended <- run(t.Context(), a, []string{"chat", "--to", "bob", "-n", tt.lines}) }()
+		d.await(t, "second")
+		if _, err := person.WriteString("an answer\n/quit\n"); err != nil {
+			t.Fatal(err)
+		}
+		<-ended
+		_ = process.Close()
+		if list, err := c.Get(c.Nodes[0].URL()+"/v1/feed", c.Token(t, "ann")); err != nil || !strings.Contains(string(list), tt.want) {
+			t.Errorf("with --lines %s, the list is %s (%v), want %s", tt.lines, list, err, tt.want)
+		}
+	}
+}

@@ -20,8 +20,8 @@ func CheckLevel(level fsm.Level, req wire.Request) error {
 	if invite, ok := req.(*wire.InviteRequest); ok && invite.Guest {
 		return level.Require(fsm.Level6, "invite", "inviting guests")
 	}
-	if field := unreadField(req); field != "" && level < fsm.Level9 {
-		return level.Require(fsm.Level9, req.Type().String(), "setting "+field)
+	if members, ok := req.(*wire.MembersRequest); ok && members.Unread {
+		return level.Require(fsm.Level9, "members", "setting unread")
 	}
 	if level < fsm.Level9 && concernsUnreadReactions(req) {
 		return level.Require(fsm.Level9, req.Type().String(), "keeping track of unread reactions")
@@ -84,17 +84,6 @@ func CheckLevel(level fsm.Level, req wire.Request) error {
 // type.
 func NeedLevel3(level fsm.Level, op string) error {
 	return level.Require(fsm.Level3, op, "this request")
-}
-
-// unreadField returns the name of the field with which a request keeps messages unread, or "" if it does not.
-func unreadField(req wire.Request) string {
-	if send, ok := req.(*wire.SendRequest); ok && send.KeepUnread {
-		return "keep_unread"
-	}
-	if members, ok := req.(*wire.MembersRequest); ok && members.Unread {
-		return "unread"
-	}
-	return ""
 }
 
 func concernsUnreadReactions(req wire.Request) bool {

@@ -111,14 +111,20 @@ func TestMemberPermissionsNeedLevel6(t *testing.T) {
 	}
 }
 
-// A node below level 9 could not decode these options, and ignoring them would read messages that the caller wants to keep.
-func TestKeepingUnreadNeedsLevel9(t *testing.T) {
-	for _, req := range []wire.Request{&wire.SendRequest{KeepUnread: true}, &wire.MembersRequest{Unread: true}} {
-		if err := writes.CheckLevel(fsm.Level8, req); err == nil || !strings.Contains(err.Error(), "unread") {
-			t.Errorf("%+v at level 8: %v, want an error that names the option", req, err)
-		}
-		if err := writes.CheckLevel(fsm.Level9, req); err != nil {
-			t.Errorf("%+v at level 9: %v", req, err)
-		}
+// A node below level 9 could not decode the option, and ignoring it would read messages that the caller wants to keep unread.
+func TestUnreadHistoryNeedsLevel9(t *testing.T) {
+	req := &wire.MembersRequest{Unread: true}
+	if err := writes.CheckLevel(fsm.Level8, req); err == nil || !strings.Contains(err.Error(), "unread") {
+		t.Errorf("at level 8: %v, want an error that names the option", err)
+	}
+	if err := writes.CheckLevel(fsm.Level9, req); err != nil {
+		t.Errorf("at level 9: %v", err)
+	}
+}
+
+// The SDKs set keep_unread on every message, so it must not make one fail.
+func TestKeepUnreadIsAcceptedBelowLevel9(t *testing.T) {
+	if err := writes.CheckLevel(fsm.Level8, &wire.SendRequest{KeepUnread: true}); err != nil {
+		t.Error(err)
 	}
 }

@@ -168,7 +168,7 @@ func (m *Outgoing) Fill(req wire.Request, who *auth.Principal, device chat.Devic
 		m.cmd = conv.Append{
 			Conv: Destination(req, who.User), After: req.After, Direct: req.To, ContentType: req.ContentType, Text: req.Text,
 			Target: req.Target, Mentions: req.Mentions, Attachments: req.Attachments, ThreadOnly: req.ThreadOnly, Everyone: req.Everyone,
-			Data: req.Data, More: req.More, Controls: conv.Controls{Buttons: req.Buttons, Click: req.Click}, KeepUnread: req.KeepUnread,
+			Data: req.Data, More: req.More, Controls: conv.Controls{Buttons: req.Buttons, Click: req.Click},
 		}
 		switch {
 		case req.Poll != nil:
@@ -268,6 +268,8 @@ func (s *Sender) Submit(m *Outgoing, deadline time.Time) Attempt {
 		b.Propose(id, withCapitals(b, id, m.capitals, fsm.Encode(nil, m.editCommand(b.Level()))), deadline, m.done)
 		return Attempt{}
 	}
+	m.cmd.KeepUnread = b.Level() >= fsm.Level9 // writing is not reading, whatever the request says
+	m.cmd.Visitor = m.who.Confined && b.Level() >= fsm.Level10
 	attempt := Attempt{inDoubt: &s.inDoubt, key: orderKey{m.cmd.Sender, m.cmd.Device, id}, id: m.cmd.ClientID}
 	if m.cmd.After.IsZero() && s.inDoubt.has(attempt.key) {
 		attempt.latest = s.inDoubt.proposeAfter(b, m.cmd, m.capitals, deadline, m.done)

@@ -57,7 +57,7 @@ final tests = <String, Future<void> Function()>{
     );
   },
 
-  'writing is not reading, unless the cluster is too old for that': () async {
+  'writing is not reading, on a node of release 0.9.0 either': () async {
     final bob = await connect(user: 'bob');
     final conv = await bob.newGroup(writer: 'ann');
     await bob.say(conv, 'unread');
@@ -66,9 +66,6 @@ final tests = <String, Future<void> Function()>{
     final answer = await chat.say(conv, 'answer');
     ConversationRow? rowOf(ViewState<Conversation> state) => state.items.where((item) => item.row.conv == conv).firstOrNull?.row;
     expect(rowOf(await chat.conversations().shows((state) => rowOf(state)?.last?.seq == answer.seq))!.unread, 1);
-
-    relay.answerWith('400 Bad Request', '{"type":"","title":"","status":400,"code":"invalid","reason":"upgrade_required"}');
-    await thrown<RejectedException>(() => chat.say(conv, 'twice'));
-    expect([relay.count('"keep_unread":true,"text":"twice"'), relay.count('{"text":"twice"}')], [1, 1]);
+    expect(relay.count('"keep_unread":true,"text":"answer"'), 1);
   },
 };

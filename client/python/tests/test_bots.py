@@ -53,7 +53,7 @@ def test_a_bot_gets_only_what_was_written_since_it_joined(ann: ChatClient, bob: 
         ann.send(conv, "an old command").ack()
         set_role(ann, conv, bob, "writer")
         ann.send(conv, attempt).ack()
-        bob.send(conv, "its own greeting moves its read position").ack()
+        bob.send(conv, "its own greeting must not hide the command").ack()
         assert bot.receive(1) == [attempt]
         set_role(ann, conv, bob, "none")
         if attempt == "first":  # the bot notices this removal, but the next one only after it has been added again

@@ -51,7 +51,6 @@ function isGrowing(client: Client, message: Noted): boolean {
  */
 export function trackReading(timeline: LiveTimeline, look: () => ReadingView | undefined, lost?: () => void): () => void {
   const { client, log, reads } = timeline;
-  client.keepsUnread = true;
   let looks = new Map<number, number>(); // for each unread message that has been on the screen, how long
   let looksAtEnd = 0;
   let informed = false; // the reader has been where the unread messages begin, and has been watching since

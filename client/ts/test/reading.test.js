@@ -102,15 +102,15 @@ for (const [what, options] of [["a direct message", { direct: true }], ["a reply
   });
 }
 
-test("a program that does not track reading still reads by writing", async (t) => {
+test("a program that does not track reading reads nothing by writing", async (t) => {
   const { owner, user, conv } = await group(t);
   const chat = started(t, user);
   await owner.send({ conv, text: "first" });
   await chat.send({ conv, text: "kept", keep_unread: true });
   const unread = async () => (await chat.http("GET", "/v1/feed")).rows[0].unread ?? 0;
   assert.equal(await unread(), 1);
-  await chat.send({ conv, text: "read" });
-  assert.equal(await unread(), 0);
+  await chat.send({ conv, text: "also kept" });
+  assert.equal(await unread(), 1);
 });
 
 test("a long thread does not claim to know its number of unread replies", async (t) => {

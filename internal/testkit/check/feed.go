@@ -159,12 +159,8 @@ func (c *conv) marks() {
 	steps := c.certain(math.MaxInt64)
 	read := map[string][]fact{} // by user
 	for _, op := range c.ops {
-		switch {
-		case op.Outcome != OK:
-		case op.Kind == Mark:
+		if op.Kind == Mark && op.Outcome == OK {
 			read[op.User] = append(read[op.User], fact{op.Return, min(op.Upto, known(steps, op.Call).seq), "mark", op.ID})
-		case op.Kind == Append && !op.KeepUnread: // sending a message also advances the sender's read position
-			read[op.User] = append(read[op.User], fact{op.Return, op.Seq, "message", op.ID})
 		}
 	}
 	for _, f := range c.feeds {

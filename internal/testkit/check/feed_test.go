@@ -85,9 +85,6 @@ func (t *truth) state(d *reader, moment int64) Row {
 		if in || was {
 			row.Head, row.MsgNo = e.Seq, e.MsgNo
 		}
-		if e.Sender == d.user && e.Message {
-			row.Read = max(row.Read, e.Seq)
-		}
 	}
 	if row.Read > 0 {
 		row.ReadNo = t.entries[row.Read-1].MsgNo
@@ -179,14 +176,6 @@ func TestPlantedInFeeds(t *testing.T) {
 		{"a mark is not kept", MarkLost, func(w *world) {
 			op := w.pick(func(op *Op) bool { return op.Kind == Feed && op.User == "owner" && op.Call > 50_000 })
 			w.h.Ops = append(w.h.Ops, Op{ID: 1 << 40, Kind: Mark, Conv: "c0", User: "owner", Outcome: OK, Upto: 10_000, Call: op.Call - 2, Return: op.Call - 1})
-		}},
-		{"an own message is unread", MarkLost, func(w *world) {
-			for i := range w.h.Ops {
-				if op := &w.h.Ops[i]; op.Kind == Mark {
-					op.Outcome = Unknown
-				}
-			}
-			never(w, "u1", "c0")
 		}},
 		{"too many are unread", Unread, func(w *world) { w.pick(synced("u0")).Rows[0].MsgNo++ }},
 		{"too few are unread", Unread, func(w *world) { w.pick(synced("u0")).Rows[1].ReadNo++ }},

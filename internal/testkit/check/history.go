@@ -120,8 +120,6 @@ type Op struct {
 
 	Upto  uint64 `json:"upto,omitempty"`  // of Mark
 	Block bool   `json:"block,omitempty"` // of Set
-
-	KeepUnread bool `json:"keep_unread,omitempty"` // of Append
 }
 
 // Row is one conversation in the feed of a user.

@@ -70,7 +70,7 @@ func (d *day) play(steps []attentionStep) {
 	d.gadgets = nil
 	for _, room := range d.rooms {
 		d.burst(room, 0)
-		d.must(d.tablet.Send(d.Context(), client.Message{Conv: room.id, Text: "on my way", KeepUnread: true}))
+		d.must(d.tablet.Send(d.Context(), client.Message{Conv: room.id, Text: "on my way"}))
 	}
 	d.checkRows()
 	d.awaitAlerts("push", addressed...)

@@ -88,7 +88,7 @@ func inboxOpened(w writer) {
 	phone := program(w.t, w.cluster, "ann")
 	defer func() { _ = phone.Close() }()
 	read := sendAs(w.t, w.bob, client.Message{Conv: w.conv, Text: "read"})
-	question := sendAs(w.t, phone, client.Message{Conv: w.conv, Text: "question", KeepUnread: true})
+	question := sendAs(w.t, phone, client.Message{Conv: w.conv, Text: "question"})
 	w.must(nil, phone.Mark(w.t.Context(), wire.Mark{Conv: w.conv, Read: read}))
 	for _, text := range []string{"early", strings.Repeat("words ", 80) + "at last @ann"} {
 		w.receivesMany(40, client.Message{})

@@ -1356,7 +1356,7 @@ final class NewMessage {
   /// Set to true to show a click in the conversation too, as an ordinary reply. Requires the feature inline_clicks.
   final bool? inline;
 
-  /// Set to true to leave the sender's unread messages and replies unread. Requires the feature keep_unread.
+  /// Has no effect, because sending never marks anything as read. Nodes of release 0.9.0 need it for that.
   final bool? keepUnread;
 
   final List<String>? mentions;

@@ -179,14 +179,8 @@ final class Outbox {
 
   Future<Ack> _post(Attempt attempt, OutgoingMessage entry) async {
     if (DateTime.now().difference(entry.time) > _ageMax) throw _expired;
-    Future<Ack> post(Json body) async => Ack.fromJson(await attempt.json('POST', ['conversations', entry.conv, 'messages'], body: body));
-    final body = entry.message.toJson();
-    try {
-      return await post({'keep_unread': true, ...body});
-    } on RejectedException catch (error) {
-      if (error.reason != 'upgrade_required') rethrow;
-      return post(body);
-    }
+    final body = {'keep_unread': true, ...entry.message.toJson()}; // for a node of release 0.9.0
+    return Ack.fromJson(await attempt.json('POST', ['conversations', entry.conv, 'messages'], body: body));
   }
 
   void _notify() {

@@ -10,7 +10,6 @@ import { useChat, useConnection, useSignOut } from "../react/provider.js";
 import { useFormat } from "../react/settings.js";
 import { useBlocking } from "../react/use-blocking.js";
 import { useComposer, type ComposerView } from "../react/use-composer.js";
-import { useSendingReadsNothing } from "../react/use-reading.js";
 import { useRequest } from "../react/use-request.js";
 import { useThread } from "../react/use-timeline.js";
 import { useTray } from "../react/use-tray.js";
@@ -48,7 +47,6 @@ export function Composer({ conv, root = 0 }: ComposerProps): ReactElement {
     const timer = target && setTimeout(() => field.current?.focus()); // after the menu has closed and returned the focus
     return () => clearTimeout(timer);
   }, [target]);
-  useSendingReadsNothing();
   if (useSignOut().signedOut) return <></>;
   if (!composer.canPost) return <>{!!timeline.info && !timeline.error && <ReadOnly conv={conv} />}</>;
 

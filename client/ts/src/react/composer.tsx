@@ -18,7 +18,6 @@ import { useBlocking } from "./use-blocking.js";
 import { useComposer, type ComposerView } from "./use-composer.js";
 import { isComposing, useEscape } from "./use-escape.js";
 import type { Suggestion } from "./use-mentions.js";
-import { useSendingReadsNothing } from "./use-reading.js";
 import { useRequest } from "./use-request.js";
 import { useThread } from "./use-timeline.js";
 
@@ -39,7 +38,6 @@ export function Composer({ conv, root = 0, autoFocus }: ComposerProps): ReactEle
   const composer = useComposer(conv, root);
   const draft = draftOf(useChat(), conv, root);
   const { error } = useThread(conv, root);
-  useSendingReadsNothing();
   if (useSignOut().signedOut) return null;
   const unavailable = error?.code === "not_found" || error?.code === "forbidden"; // the message list says so
   if (composer.canPost && !unavailable) return <Editor key={draft.key} draft={draft} composer={composer} autoFocus={autoFocus} />;

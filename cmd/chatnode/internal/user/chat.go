@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -14,6 +15,7 @@ import (
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
 	"github.com/chatnode/chatnode/cmd/chatnode/tui"
 	"github.com/chatnode/chatnode/internal/humanize"
+	"github.com/chatnode/chatnode/wire"
 )
 
 func (a *app) chatCommand() *cobra.Command {
@@ -31,7 +33,8 @@ list as a table instead.
 
 With CONVERSATION or --to USER, open one conversation in line mode. Line mode
 prints messages as they arrive and sends each line that you type. The
-conversation is created if it does not exist.
+conversation is created if it does not exist. Typing a line on a terminal marks
+the printed messages as read, unless older ones are unread too; see --lines.
 
 Both modes accept the following commands. By default, a command acts on the
 latest message. To choose another message, put its number first, as in
@@ -107,8 +110,9 @@ type lineChat struct {
 	rewinds <-chan *client.RewoundError
 	slashCommands
 
-	mu sync.Mutex // guards p, because entries arrive while the user types
-	p  printer
+	mu      sync.Mutex // guards the fields below, because entries arrive while the user types
+	p       printer
+	printed chat.Seq // the latest entry
 }
 
 // newRewinds returns a channel of notifications about data lost in a server restore, and the client callback that feeds
@@ -156,6 +160,7 @@ func (s *lineChat) run(ctx context.Context, from chat.Seq) error {
 			if !ok || l.err != nil {
 				return l.err
 			}
+			s.markPrinted(from)
 			if err := s.line(strings.TrimRight(l.text, "\r")); errors.Is(err, errQuit) {
 				return nil
 			} else if err != nil {
@@ -198,7 +203,7 @@ func (s *lineChat) show(ctx context.Context, sub *client.Subscription) error {
 			names.Read(ctx)
 		}
 		s.mu.Lock()
-		err = s.p.entry(&e)
+		err, s.printed = s.p.entry(&e), e.Seq
 		s.mu.Unlock()
 		if err != nil {
 			return err
@@ -206,6 +211,29 @@ func (s *lineChat) show(ctx context.Context, sub *client.Subscription) error {
 	}
 	return nil
 }
+
+// markPrinted marks the printed entries as read, because a person has just typed a line below them. It marks nothing for a script, or if
+// unread entries precede the first printed one.
+func (s *lineChat) markPrinted(first chat.Seq) {
+	s.mu.Lock()
+	printed := s.printed
+	s.mu.Unlock()
+	if !cli.IsTerminal(s.app.Stdin) || !cli.IsTerminal(s.app.Stdout) {
+		return
+	}
+	ctx, cancel := context.WithTimeout(s.cmd.Context(), markWait)
+	defer cancel()
+	// After a failure, the messages stay unread until the next line.
+	list, _ := s.c.Feed(ctx, client.FeedQuery{Filter: &wire.FeedFilter{Unread: true}})
+	for _, row := range list.Rows {
+		if row.Conv == s.conv && row.Read+1 >= first && row.Read < printed {
+			_ = s.c.Mark(ctx, wire.Mark{Conv: s.conv, Read: printed})
+		}
+	}
+}
+
+// markWait is the longest delay that [lineChat.markPrinted] adds to a typed line.
+const markWait = 2 * time.Second
 
 // line handles one line of input, which is a message or a slash command.
 func (s *lineChat) line(line string) error {

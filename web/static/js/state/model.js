@@ -82,7 +82,6 @@ export class Model extends Observable {
     super();
     this.left = left;
     this.client = client;
-    client.keepsUnread = true; // also before a conversation has been opened
     this.session = session;
     this.nodes = nodes;
     this.me = session.user;

@@ -155,15 +155,8 @@ internal class Outbox(private val session: Session, private val folder: Folder) 
         if (System.currentTimeMillis() - unsent.time > ageMax.inWholeMilliseconds) {
             throw RejectedException(localProblem(410, "expired", "the message could not be sent for $ageMax; retry or discard it"))
         }
-        return try {
-            post(unsent, keepUnread = unsent.message.keepUnread ?: true)
-        } catch (e: RejectedException) {
-            if (e.reason == "upgrade_required") post(unsent, keepUnread = null) else throw e
-        }
-    }
-
-    private suspend fun post(unsent: UnsentMessage, keepUnread: Boolean?): Ack {
-        val body = ChatJson.encodeToJsonElement(NewMessage.serializer(), unsent.message.copy(keepUnread = keepUnread)).toBody()
+        val message = unsent.message.copy(keepUnread = true) // for a node of release 0.9.0
+        val body = ChatJson.encodeToJsonElement(NewMessage.serializer(), message).toBody()
         return session.attempt(Request("POST", listOf("conversations", unsent.conv, "messages"), body, id = unsent.id)) { it.decode(Ack.serializer()) }
     }
 

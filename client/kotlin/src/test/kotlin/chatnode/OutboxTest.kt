@@ -5,10 +5,6 @@ import kotlinx.coroutines.async
 import kotlinx.coroutines.awaitAll
 import kotlinx.coroutines.flow.first
 import kotlinx.coroutines.launch
-import okhttp3.MediaType.Companion.toMediaType
-import okhttp3.Protocol
-import okhttp3.Response
-import okhttp3.ResponseBody.Companion.toResponseBody
 import okio.Buffer
 import java.io.IOException
 import kotlin.test.Test
@@ -86,19 +82,16 @@ class OutboxTest : NodeTest() {
     }
 
     @Test
-    fun `a cluster below feature level 9 gets the message without keep_unread`() = runTest {
+    fun `a message has the option that a node of the previous release needs to read nothing`() = runTest {
         val chat = client()
         val conv = chat.group()
-        val problem = ChatJson.encodeToString(localProblem(400, "invalid", "").copy(reason = "upgrade_required"))
-        val rejection = Response.Builder().protocol(Protocol.HTTP_1_1).code(400).message("")
         val keptUnread = mutableListOf<Boolean>()
         network = { chain ->
             keptUnread += "keep_unread" in Buffer().also { chain.request().body?.writeTo(it) }.readUtf8()
-            val body = problem.toResponseBody("application/problem+json".toMediaType())
-            if (keptUnread.last()) rejection.request(chain.request()).body(body).build() else healthy(chain)
+            healthy(chain)
         }
         chat.send(conv, "hello").await()
 
-        assertEquals(listOf(true, false), keptUnread)
+        assertEquals(listOf(true), keptUnread)
     }
 }
