@@ -48,8 +48,6 @@ export declare class Client<S extends Sealer = Sealer> {
     readonly link: Link;
     /** @internal */
     remembered: Welcome | undefined;
-    /** @internal Set once the reading rule decides what this client marks as read. Its messages then default to `keep_unread`. */
-    keepsUnread: boolean;
     private readonly acked;
     private adopting;
     /** `createClient` passes its own kind of outbox. The client then waits for {@link start}. */
@@ -154,12 +152,12 @@ export declare class Client<S extends Sealer = Sealer> {
     /**
      * Searches the full text of messages, most recent first. Requires the server feature `search`.
      *
-     * `text` may contain words, "quoted phrases", and the filters `from:USER`, `after:DATE` and `before:DATE`. Dates are in the IANA time zone `zone`, such
-     * as "Europe/Berlin"; the default is this device's zone. With `prefix`, words also match as prefixes if the server has the feature `prefix`.
+     * `text` may contain words, "quoted phrases", and the operators `from:USER`, `from:me`, `in:CONVERSATION`, `has:link`, `has:file`, `-word`,
+     * `after:DATE` and `before:DATE`. Quoted text is never an operator, and the option `operators` has no effect. Dates are in the IANA time zone
+     * `zone`, such as "Europe/Berlin"; the default is this device's zone.
      *
-     * `operators` enables `in:CONVERSATION`, `from:me`, `has:link`, `has:file` and `-word`, and requires the feature `search_operators`. With that feature,
-     * unquoted words also match their plurals and other forms in `languages`, such as "de,en". With the feature `search_public`, `public` adds
-     * the listed channels that the user has not joined.
+     * With `prefix`, words also match as prefixes. Unquoted words match their plurals and other forms in `languages`, such as "de,en". With the
+     * feature `search_public`, `public` adds the listed channels that the user has not joined.
      */
     search(text: string, { zone, ...options }?: {
         conv?: string;

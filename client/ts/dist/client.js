@@ -53,8 +53,6 @@ export class Client {
     link;
     /** @internal */
     remembered;
-    /** @internal Set once the reading rule decides what this client marks as read. Its messages then default to `keep_unread`. */
-    keepsUnread = false;
     acked = [];
     adopting;
     /** `createClient` passes its own kind of outbox. The client then waits for {@link start}. */
@@ -79,10 +77,10 @@ export class Client {
         };
         const write = (object, answer) => {
             // An older server would ignore these fields and report success.
-            const { type, data, more, content_type, listed, policy, operators, members_max } = object;
+            const { type, data, more, content_type, listed, policy, members_max } = object;
             const ofLevel5 = (type === "alter" && object.archived !== undefined ? "archived_channels" : "") ||
                 (type === "react" && object["action"] ? "multiple_reactions" : "") ||
-                (operators ? "search_operators" : Number(members_max) > (type === "create" ? 10_000 : 0) ? "large_channels" : "");
+                (Number(members_max) > (type === "create" ? 10_000 : 0) ? "large_channels" : "");
             const ofLevel4 = (listed !== undefined || (type === "alter" && policy) ? "channels" : "") ||
                 (data ? "data" : more ? "streaming" : type === "edit" && content_type ? "edit_content_type" : "");
             const needs = [
@@ -94,8 +92,9 @@ export class Client {
                 [ofLevel4, ofLevel4, 4],
             ];
             const [, feature, level] = needs.find(([used, name]) => used && !this.welcome?.features?.includes(name)) ?? [];
+            // Without keep_unread, a node of release 0.9.0 marks the conversation as read.
             if (!feature)
-                return this.link.write(this.has("keep_unread") ? object : { ...object, keep_unread: undefined }, answer);
+                return this.link.write(type === "send" && this.has("keep_unread") ? { ...object, keep_unread: true } : object, answer);
             const message = `${feature} requires feature level ${level}: see chatnode upgrade`;
             queueMicrotask(() => answer({ type: "error", code: "invalid", reason: "upgrade_required", message }));
         };
@@ -203,7 +202,7 @@ export class Client {
             if (this.state.phase === "stopped" && !this.outgoing.durable)
                 throw this.state.error;
             this.presence.sent(conversationOf(message, this.user));
-            const sent = this.outgoing.send(this.keepsUnread ? { keep_unread: true, ...message } : message);
+            const sent = this.outgoing.send(message);
             this.link.leave(); // a waiting message ends the failover delay
             return sent;
         }
@@ -307,16 +306,17 @@ export class Client {
     /**
      * Searches the full text of messages, most recent first. Requires the server feature `search`.
      *
-     * `text` may contain words, "quoted phrases", and the filters `from:USER`, `after:DATE` and `before:DATE`. Dates are in the IANA time zone `zone`, such
-     * as "Europe/Berlin"; the default is this device's zone. With `prefix`, words also match as prefixes if the server has the feature `prefix`.
+     * `text` may contain words, "quoted phrases", and the operators `from:USER`, `from:me`, `in:CONVERSATION`, `has:link`, `has:file`, `-word`,
+     * `after:DATE` and `before:DATE`. Quoted text is never an operator, and the option `operators` has no effect. Dates are in the IANA time zone
+     * `zone`, such as "Europe/Berlin"; the default is this device's zone.
      *
-     * `operators` enables `in:CONVERSATION`, `from:me`, `has:link`, `has:file` and `-word`, and requires the feature `search_operators`. With that feature,
-     * unquoted words also match their plurals and other forms in `languages`, such as "de,en". With the feature `search_public`, `public` adds
-     * the listed channels that the user has not joined.
+     * With `prefix`, words also match as prefixes. Unquoted words match their plurals and other forms in `languages`, such as "de,en". With the
+     * feature `search_public`, `public` adds the listed channels that the user has not joined.
      */
     async search(text, { zone, ...options } = {}) {
         const dated = zone || /(before|after):/i.test(text);
-        return this.find({ text, ...(dated && (await import("./dates.js")).resolveDates(text, zone, options.operators)), ...options });
+        // Without `operators`, a node of release 0.9.0 takes them for words.
+        return this.find({ text, ...(dated && (await import("./dates.js")).resolveDates(text, zone)), ...options, operators: true });
     }
     /** Finds the messages that mention the user, most recent first. Requires the server feature `search`. */
     mentions(options = {}) {

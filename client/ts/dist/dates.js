@@ -1,6 +1,5 @@
-const phraseOrWord = /["“”„‟«»「」『』][^"“”„‟«»「」『』]*.?|\S+/g;
-/** Returns the pattern that splits a query as the server does, into words, quoted phrases and operators. */
-export const searchParts = (operators) => (operators ? new RegExp(`-?(?:(?:in|from):[#~@]?)?${phraseOrWord.source}`, "gi") : phraseOrWord);
+/** Splits a query as the server does, into words, quoted phrases and operators. */
+export const searchParts = /-?(?:(?:in|from):[#~@]?)?["“”„‟«»「」『』][^"“”„‟«»「」『』]*.?|\S+/gi;
 const dated = /^(before|after):(\d{4})(?:-(\d\d)(?:-(\d\d))?)?$/i;
 const day = 86_400_000;
 /**
@@ -8,7 +7,7 @@ const day = 86_400_000;
  * client does this because older nodes support only fixed offsets. A zone that this runtime does not know is passed to the
  * server instead.
  */
-export function resolveDates(text, zone, operators) {
+export function resolveDates(text, zone) {
     let calendar;
     try {
         calendar = new Intl.DateTimeFormat("en-US", zone ? { timeZone: zone } : {});
@@ -23,7 +22,7 @@ export function resolveDates(text, zone, operators) {
             return part;
         return `${name}:${startOfDay(midnight.getTime(), calendar).toISOString().replace(".000", "")}`;
     };
-    return { text: text.replace(searchParts(operators), resolve) };
+    return { text: text.replace(searchParts, resolve) };
 }
 /**
  * Finds the first instant of a day, given as its midnight in UTC. It uses a binary search because some zones skip or

@@ -53,10 +53,7 @@ export interface Message {
     inline?: boolean;
     /** Makes the message a poll, with `text` as its question. Requires the server feature `polls`, and is not available in private conversations. */
     poll?: NewPoll;
-    /**
-     * Leaves the messages and replies unread that the sender has not read. By default, sending marks them as read, unless the client is shown by
-     * the components of a kit or by `useReading`. It has no effect without the server feature `keep_unread`.
-     */
+    /** @deprecated It has no effect, because sending never marks anything as read. */
     keep_unread?: boolean;
     /**
      * The idempotency key, a UUID. Messages with the same ID are stored only once, even from different processes. Generated

@@ -7,7 +7,7 @@ const unackedMax = 32; // the server's limit per conversation
 const waitingMax = 10_000;
 const optionalFields = [
     "conv", "to", "content_type", "after", "only", "everyone", "forward", "preview", "data", "more", "target", "mentions", "attachments", "files",
-    "buttons", "click", "inline", "poll", "keep_unread",
+    "buttons", "click", "inline", "poll",
 ];
 const storageWithin = 5000; // ms; a storage that hangs must not block sending
 export const prefix = "outbox/";
@@ -279,7 +279,7 @@ export class Outbox {
             const message = this.prepared(item);
             if (!message)
                 return;
-            const { time: _time, state: _state, error: _error, volatile: _volatile, after, cluster, keep_unread, ...fields } = message;
+            const { time: _time, state: _state, error: _error, volatile: _volatile, after, cluster, ...fields } = message;
             // After a restore, the referenced seq may be a different message. Check here, because stored and retried
             // messages also pass through.
             if ((fields.target || fields.forward) && isOtherCluster(cluster, this.cluster())) {
@@ -291,7 +291,7 @@ export class Outbox {
             const before = lane.items[lane.wired - 1]?.message.id ?? after;
             lane.wired++;
             item.wired = true;
-            this.write({ type: "send", ...(item.sealed ?? fields), after: before, keep_unread }, (frame) => this.answered(lane, item, frame));
+            this.write({ type: "send", ...(item.sealed ?? fields), after: before }, (frame) => this.answered(lane, item, frame));
         }
     }
     storeAsTried(lane) {

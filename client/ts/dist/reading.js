@@ -31,7 +31,6 @@ function isGrowing(client, message) {
  */
 export function trackReading(timeline, look, lost) {
     const { client, log, reads } = timeline;
-    client.keepsUnread = true;
     let looks = new Map(); // for each unread message that has been on the screen, how long
     let looksAtEnd = 0;
     let informed = false; // the reader has been where the unread messages begin, and has been watching since

@@ -9,7 +9,6 @@ import { useChat, useConnection, useSignOut } from "../react/provider.js";
 import { useFormat } from "../react/settings.js";
 import { useBlocking } from "../react/use-blocking.js";
 import { useComposer } from "../react/use-composer.js";
-import { useSendingReadsNothing } from "../react/use-reading.js";
 import { useRequest } from "../react/use-request.js";
 import { useThread } from "../react/use-timeline.js";
 import { useTray } from "../react/use-tray.js";
@@ -38,7 +37,6 @@ export function Composer({ conv, root = 0 }) {
         const timer = target && setTimeout(() => field.current?.focus()); // after the menu has closed and returned the focus
         return () => clearTimeout(timer);
     }, [target]);
-    useSendingReadsNothing();
     if (useSignOut().signedOut)
         return _jsx(_Fragment, {});
     if (!composer.canPost)

@@ -17,7 +17,6 @@ import { AttachButton, Tray, VoiceButton } from "./tray.js";
 import { useBlocking } from "./use-blocking.js";
 import { useComposer } from "./use-composer.js";
 import { isComposing, useEscape } from "./use-escape.js";
-import { useSendingReadsNothing } from "./use-reading.js";
 import { useRequest } from "./use-request.js";
 import { useThread } from "./use-timeline.js";
 const isTouch = () => !!globalThis.matchMedia?.("(pointer: coarse)").matches;
@@ -28,7 +27,6 @@ export function Composer({ conv, root = 0, autoFocus }) {
     const composer = useComposer(conv, root);
     const draft = draftOf(useChat(), conv, root);
     const { error } = useThread(conv, root);
-    useSendingReadsNothing();
     if (useSignOut().signedOut)
         return null;
     const unavailable = error?.code === "not_found" || error?.code === "forbidden"; // the message list says so

@@ -7,8 +7,6 @@ export interface SkippedMessages {
     show(this: void): void;
     markRead(this: void): void;
 }
-/** Keeps the client's messages from marking anything as read. A composer needs it, because a page can have one without a list. */
-export declare function useSendingReadsNothing(): void;
 /**
  * Marks the messages of a conversation or thread as read once a person could see them. `look` is called four times per second, and returns
  * undefined while the list is hidden or the user is away. `onSkipped` is told when the reader is past unread messages, and when

@@ -3,11 +3,6 @@ import { useEffect, useRef } from "react";
 import { trackReading } from "../reading.js";
 import { repliesOf } from "../timeline.js";
 import { useChat } from "./provider.js";
-/** Keeps the client's messages from marking anything as read. A composer needs it, because a page can have one without a list. */
-export function useSendingReadsNothing() {
-    const chat = useChat();
-    useEffect(() => void (chat.keepsUnread = true), [chat]);
-}
 /**
  * Marks the messages of a conversation or thread as read once a person could see them. `look` is called four times per second, and returns
  * undefined while the list is hidden or the user is away. `onSkipped` is told when the reader is past unread messages, and when

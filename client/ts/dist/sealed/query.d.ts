@@ -3,7 +3,6 @@ export type Marks = NonNullable<Hit["marks"]>;
 interface Syntax {
     mentions?: boolean;
     prefix?: boolean;
-    operators?: boolean;
     languages?: string;
 }
 export declare const searchable: (message: Entry) => string;

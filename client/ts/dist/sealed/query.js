@@ -52,12 +52,12 @@ export class Terms {
     constructor(text, syntax, user) {
         this.syntax = syntax;
         this.user = user;
-        for (const part of text.match(searchParts(syntax.operators)) ?? []) {
-            const exclude = !!syntax.operators && negated.test(part);
+        for (const part of text.match(searchParts) ?? []) {
+            const exclude = negated.test(part);
             this.add(exclude ? part.slice(1) : part, exclude);
         }
         const words = this.phrases.flatMap(({ words }) => words).length;
-        if (syntax.operators && (words > limits.words || this.senders.size > limits.senders || this.places.length + this.filters.length > limits.filters)) {
+        if (words > limits.words || this.senders.size > limits.senders || this.places.length + this.filters.length > limits.filters) {
             throw invalidQuery("search_too_long", "a search can contain at most 40 words, 10 senders and 20 operators");
         }
         if (!syntax.mentions && words + this.senders.size + this.places.length + this.filters.length === 0) {
@@ -89,17 +89,14 @@ export class Terms {
         return marks.sort((a, b) => a.from - b.from || b.to - a.to).filter(({ from, to }) => from >= end && (end = to));
     }
     add(part, exclude) {
-        const { operators } = this.syntax;
-        const [, written = "", value = ""] = (operators ? /^((?:from|after|before|in|has):)(.*)$/is : /^((?:from|after|before):)(.+)$/i).exec(part) ?? [];
+        const [, written = "", value = ""] = /^((?:from|after|before|in|has):)(.*)$/is.exec(part) ?? [];
         const name = written.toLowerCase();
         if (!name)
             this.addPhrase(part, exclude);
         else if (name === "after:" || name === "before:")
             this.addDate(name, value, exclude);
-        else if (operators)
-            this.addFilter(name, value, exclude);
         else
-            this.senders.add(value.replace(/^@/, "").toLowerCase());
+            this.addFilter(name, value, exclude);
     }
     addPhrase(part, exclude) {
         const [, quoted, closed] = inQuotes.exec(part) ?? [];
@@ -117,7 +114,7 @@ export class Terms {
         if (exclude)
             throw malformed(`-${name}`, "after:2026-03-01, before:2026-03-01");
         const moment = Date.parse(value);
-        if (Number.isNaN(moment) || (this.syntax.operators && !/^\d{4}-\d\d-\d\dT/.test(value))) {
+        if (Number.isNaN(moment) || !/^\d{4}-\d\d-\d\dT/.test(value)) {
             throw invalidQuery("search_invalid_date", `invalid date in ${name}${value}: use a date such as 2026-03-01`);
         }
         this.filters.push(({ time }) => time >= moment === (name === "after:"));

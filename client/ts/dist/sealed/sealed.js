@@ -192,7 +192,7 @@ export class Sealed {
      * default.
      */
     async search(text, { convs, zone, ...query } = {}) {
-        return this.find(convs ?? (await this.conversations()), { ...query, text: resolveDates(text, zone, query.operators).text });
+        return this.find(convs ?? (await this.conversations()), { ...query, text: resolveDates(text, zone).text });
     }
     /** Used by the client to handle a request for a private conversation. */
     async answer(request) {

@@ -5,7 +5,7 @@ export interface Query {
     text?: string;
     /** Whether words also match as prefixes. */
     prefix?: boolean;
-    /** Enables `in:`, `from:me`, `has:link`, `has:file` and `-word`. */
+    /** @deprecated It has no effect, because operators are always enabled. */
     operators?: boolean;
     /** The languages whose word forms match, such as "de,en". */
     languages?: string;

@@ -1,7 +1,7 @@
 import { isPrivate } from "../message.js";
 import { findPeople } from "../people.js";
 import { resolveNames } from "./displayed-names.js";
-import { finished, usesOperators } from "./operators.js";
+import { finished } from "./operators.js";
 const emptyPagesMax = 10;
 /** The milliseconds between a keystroke and the search. */
 export const searchPause = 200;
@@ -22,8 +22,7 @@ export async function searchMessages(client, query, scope, before) {
     if (ambiguous)
         return { hits: [], ambiguous };
     const unjoined = conv || local ? undefined : await scope.unjoined?.(text);
-    // A server without operators still runs other queries. The client rejects those that it would misread.
-    const options = { before, prefix: true, operators: client.has("search_operators") || usesOperators(text), languages: languagesOf(text, scope.language) };
+    const options = { before, prefix: true, languages: languagesOf(text, scope.language) };
     const page = encrypted
         ? (await client.sealed()).search(text, { convs: encrypted, ...options })
         : client.search(text, { conv: conv || unjoined, ...options, ...(scope.public && client.has("search_public") && { public: true }) });

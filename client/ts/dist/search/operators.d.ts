@@ -1,5 +1,3 @@
-/** Returns whether a query means something else to a server without the feature `search_operators`. */
-export declare const usesOperators: (text: string) => boolean;
 /** Returns whether a query says where to search. */
 export declare const namesConversation: (text: string) => boolean;
 /** Returns the name after `in:` if a query has only one, and it is not a user's. */

@@ -1,8 +1,6 @@
 // Recognizes search operators in what the user is typing. The server and the SDK interpret them.
 import { searchParts } from "../dates.js";
-const partsOf = (text) => text.match(searchParts(true)) ?? [];
-/** Returns whether a query means something else to a server without the feature `search_operators`. */
-export const usesOperators = (text) => partsOf(text).some((part) => /^(in:|has:|from:(@?me$|["“„«「])|-[\p{L}\p{N}\p{So}#@"“”„‟«»「」『』])/iu.test(part));
+const partsOf = (text) => text.match(searchParts) ?? [];
 /** Returns whether a query says where to search. */
 export const namesConversation = (text) => partsOf(text).some((part) => /^in:/i.test(part));
 /** Returns the name after `in:` if a query has only one, and it is not a user's. */
@@ -19,7 +17,7 @@ export function namedBy(part) {
 }
 /** Replaces parts of a query. `replace` gets each part and the plain words after it, and returns how many parts its text stands for. */
 export async function replaceParts(text, replace) {
-    const parts = [...text.matchAll(searchParts(true))];
+    const parts = [...text.matchAll(searchParts)];
     let [result, at] = ["", 0];
     for (let i = 0; i < parts.length; i++) {
         const rest = parts.slice(i + 1).map(([part]) => part);
