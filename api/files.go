@@ -158,13 +158,15 @@ func (f *fileAPI) withLink(serve handler) echo.HandlerFunc {
 func (f *fileAPI) openLink(c *call) error {
 	ref, err := c.ref()
 	var l link
-	body, ok := f.files.Secret().VerifyValue(linkKind, f.files.Cluster+filePath(ref), c.query.Get("link"))
+	secret := f.files.Secret()
+	body, ok := secret.VerifyValue(linkKind, f.files.Cluster+filePath(ref), c.query.Get("link"))
 	if !ok || json.Unmarshal(body, &l) != nil || f.deps.Clock.At(f.deps.Now()).UnixMilli() >= l.ExpiresMS {
 		return cmp.Or[error](err, chat.E("http", chat.Unauthenticated, "this download link has expired or is not valid for this file; request a new link", nil))
 	}
 	c.verified = f.deps.Now()
 	creator := auth.Principal{
 		User: l.User, Device: l.Device, Epoch: l.Epoch, Key: l.Key, Roles: l.Roles, Guest: l.Guest, Confined: l.Confined, Identity: l.Identity,
+		Signer: secret.Fingerprint(),
 	}
 	c.who, err = f.deps.Verifier.Recheck(creator)
 	return err

@@ -13,7 +13,7 @@ import (
 
 // pushTarget returns a device's push subscription or webhook, and the public key that a browser needs to subscribe.
 func (s *Server) pushTarget(c *call) error {
-	t, err := s.deps.Accounts.PushTarget(c.ctx(), c.who.User, chat.DeviceID(c.name))
+	t, err := s.deps.Accounts.ActivePushTarget(c.ctx(), c.who.User, chat.DeviceID(c.name))
 	if err != nil {
 		return err
 	}

@@ -10,7 +10,7 @@
 // Invariants:
 //
 //	A1  Every invalid token is rejected with the same message, and only the wrapped cause gives the reason. The exception is
-//	    a correctly signed token whose user ID or list of permissions is invalid.
+//	    a correctly signed token whose user ID or list of permissions is invalid, or that has an audience although none is configured.
 //	A2  Each key verifies one algorithm, for one issuer and its audience. A JWT without an expiry time is rejected.
 //	A3  A verified token is cached at most until it expires, and the cache is bounded. When many clients reconnect, each
 //	    token is therefore verified only once.
@@ -66,9 +66,21 @@ type Principal struct {
 	Provisional bool
 	// Identity is the user ID in an identity provider's token, if that is linked to the account User; see also [Verifier.MayMove].
 	Identity chat.UserID
+	// Signer is the fingerprint of the auth secret on which the credential depends. It is "" for the token of an identity provider, and
+	// for an API key that the cluster has recorded. Whatever the credential has opened ends when that secret is withdrawn.
+	Signer string
 
-	stray   bool // whether the token has an audience although none is configured
 	address bool // whether User consists of an issuer's prefix and a verified email address
+}
+
+// Operator is the user in the tokens that the CLI signs with the auth secret.
+const Operator chat.UserID = "operator"
+
+// IsOperator reports whether the caller is the built-in operator, whose tokens work whatever the accounts say. It is the way back in when
+// all administrators are disabled.
+func (p Principal) IsOperator() bool {
+	signedByAdmin := p.Admin && p.Secret && p.Epoch == 0
+	return signedByAdmin && p.User == Operator
 }
 
 // Scheme verifies one kind of token. An implementation may be slow, because [Verifier] caches successful results.
@@ -108,7 +120,7 @@ type Verifier struct {
 	// may be at fault, it returns the error to report instead. Set it before the first call to Verify.
 	Untimely func(early bool) error
 
-	refused, stray obs.Rarely
+	refused obs.Rarely
 }
 
 // generation pairs a scheme with the cache of the tokens that it has verified.
@@ -175,12 +187,8 @@ func (v *Verifier) Verify(token string) (Principal, error) {
 	if !p.Holds(now) {
 		return Principal{}, v.refuse(now, errEnded)
 	}
-	if p.stray {
-		if held, ok := v.stray.Now(now); ok {
-			v.log.Warn("accepted a token with an aud claim although auth.audience is not set; set auth.audience to reject tokens for other services",
-				"user", p.User, "not_logged", held)
-		}
-		p.stray = false
+	if p.Key && p.Signer != "" {
+		p = v.detachKey(token, p, now)
 	}
 	if p.address && v.UserOfAddress != nil {
 		if p.User, err = v.UserOfAddress(context.Background(), p.User); err != nil {
@@ -234,11 +242,23 @@ func (v *Verifier) mayBeLinked(p Principal) bool {
 
 // Recheck returns an error if the credential of a principal has been revoked. Otherwise it returns the principal with its current rights.
 func (v *Verifier) Recheck(p Principal) (Principal, error) {
+	if v.Withdrawn(p) {
+		return p, ErrWithdrawn
+	}
 	p, err := v.checkAccount(p)
 	if p.Confined {
 		p.Guest, p.Provisional = true, false
 	}
 	return p, err
+}
+
+// ErrWithdrawn ends a request or connection whose token was signed with an auth secret that the process no longer accepts.
+var ErrWithdrawn = chat.E("authenticate", chat.Unauthenticated, "the auth secret that signed this token has been replaced; get a new token", nil)
+
+// Withdrawn reports whether the secret that signed a principal's token has been removed since the token was verified.
+func (v *Verifier) Withdrawn(p Principal) bool {
+	s, ok := v.cur.Load().scheme.(interface{ Withdrawn(signer string) bool })
+	return ok && s.Withdrawn(p.Signer)
 }
 
 func (v *Verifier) checkAccount(p Principal) (Principal, error) {

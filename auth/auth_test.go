@@ -46,7 +46,7 @@ func verifier(t *testing.T, audience string) (*auth.Verifier, *auth.HS256) {
 func TestMintedTokensHold(t *testing.T) {
 	for _, audience := range []string{"", "chatnode"} {
 		v, s := verifier(t, audience)
-		want := auth.Principal{User: "ann", Device: "phone", Admin: true, Secret: true}
+		want := auth.Principal{User: "ann", Device: "phone", Admin: true, Secret: true, Signer: s.Fingerprint()}
 		token, err := s.Mint(want, at, time.Hour)
 		if err != nil {
 			t.Fatal(err)

@@ -109,6 +109,12 @@ func (c *claims) GetAudience() (jwt.ClaimStrings, error) {
 	return aud, nil
 }
 
+// namesAudience reports whether the aud claim restricts the token to someone. Some libraries write an empty claim instead of omitting it.
+func (c *claims) namesAudience() bool {
+	aud, err := c.GetAudience()
+	return err != nil || slices.ContainsFunc(aud, func(name string) bool { return name != "" })
+}
+
 // principal returns the identity that the claims describe. The scope claim grants rights only if it is exactly "admin" or
 // contains only chatnode roles. A list of other scopes is meant for another service, whose administrators have no rights here.
 func (c *claims) principal() (Principal, error) {

@@ -3,8 +3,10 @@ package auth
 import (
 	"crypto/hmac"
 	"crypto/sha256"
+	"encoding/base64"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/golang-jwt/jwt/v5"
@@ -19,11 +21,14 @@ type HS256 struct {
 	key      []byte                 // the signing key
 	keys     jwt.VerificationKeySet // all keys that are accepted for verification
 	audience string
+
+	fingerprints []string     // one for each of keys
+	storage      []StorageKey // likewise, followed by those of former secrets
 }
 
 // NewHS256 returns a scheme that signs with secret, which is the content of a secret file or environment variable; see [Key].
-// If audience is not "", tokens must list it in their aud claim. Tokens signed with one of the additional secrets in `accepted`
-// are also valid, which allows secret rotation. Each secret must have at least [SecretBytesMin] bytes.
+// Tokens must list audience in their aud claim, or have no such claim if it is "". Tokens signed with one of the additional secrets
+// in `accepted` are also valid, which allows secret rotation. Each secret must have at least [SecretBytesMin] bytes.
 func NewHS256(secret []byte, audience string, accepted ...[]byte) (*HS256, error) {
 	s := &HS256{key: Key(secret), audience: audience}
 	for _, secret := range append([][]byte{secret}, accepted...) {
@@ -33,6 +38,8 @@ func NewHS256(secret []byte, audience string, accepted ...[]byte) (*HS256, error
 		}
 		for _, key := range all {
 			s.keys.Keys = append(s.keys.Keys, []byte(key))
+			storage := storageKeyOf([]byte(key))
+			s.storage, s.fingerprints = append(s.storage, storage), append(s.fingerprints, storage.fingerprint())
 		}
 	}
 	return s, nil
@@ -74,12 +81,22 @@ func (s *HS256) Verify(token string, now time.Time) (Principal, error) {
 	if err != nil {
 		return Principal{}, err
 	}
+	if s.audience == "" && c.namesAudience() {
+		return Principal{}, errOtherAudience
+	}
 	p, err := c.principal()
-	p.Secret = err == nil
-	aud, malformed := c.GetAudience()
-	p.stray = err == nil && s.audience == "" && (len(aud) > 0 || malformed != nil)
-	return p, err
+	if err != nil {
+		return Principal{}, err
+	}
+	text, signature, _ := strings.CutLast(token, ".")
+	decoded, _ := base64.RawURLEncoding.DecodeString(signature) // parse has decoded it too
+	p.Secret, p.Signer = true, s.signerOf(func(key []byte) bool { return jwt.SigningMethodHS256.Verify(text, decoded, key) == nil })
+	return p, nil
 }
+
+// errOtherAudience implements RFC 7519, section 4.1.3. The token may be meant for another service that has the same secret.
+var errOtherAudience = chat.E("authenticate", chat.Unauthenticated,
+	"the token is correctly signed, but it has an aud claim and this cluster has no audience: omit the claim, or set auth.audience", nil)
 
 // Mint returns a signed JWT for the principal p. The token is valid for the duration ttl, starting at the time `now`. It
 // does not check that the user exists. To issue a restricted token, set p.Restricted and list the permissions in p.Scopes.

@@ -117,7 +117,9 @@ func (s *Schemes) Verify(token string, now time.Time) (Principal, error) {
 		if !ok {
 			return Principal{}, errForged
 		}
-		return t.principal(now), nil
+		p := t.principal(now)
+		p.Signer = s.Own.signerOfKey(s.Cluster, token)
+		return p, nil
 	}
 	p, err := s.Own.Verify(token, now)
 	if len(s.Others) == 0 || !errors.Is(err, jwt.ErrTokenSignatureInvalid) {
@@ -131,6 +133,9 @@ func (s *Schemes) Verify(token string, now time.Time) (Principal, error) {
 	}
 	return Principal{}, fmt.Errorf("the token is not signed with the auth secret or by a configured issuer (iss %.200q): %w", name, err)
 }
+
+// Withdrawn is [HS256.Withdrawn] for the cluster's own secrets.
+func (s *Schemes) Withdrawn(signer string) bool { return s.Own.Withdrawn(signer) }
 
 // issuerOf returns the iss claim of a token without verifying it, or "" if there is none.
 func issuerOf(token string) string {

@@ -41,7 +41,8 @@ func TestKeysOfIssuers(t *testing.T) {
 			t.Errorf("%s: Verify = %+v, %v, want %+v", algorithm, p, err, want)
 		}
 		// What the secret has signed keeps its name, whatever it says of its issuer.
-		if p, err := v.Verify(sign(t, jwt.SigningMethodHS256, secret, "", claims2(claims, "dev", "phone"), nil)); err != nil || p.User != "ann" || !p.Admin {
+		own := claims2(claims2(claims, "aud", nil), "dev", "phone")
+		if p, err := v.Verify(sign(t, jwt.SigningMethodHS256, secret, "", own, nil)); err != nil || p.User != "ann" || !p.Admin {
 			t.Errorf("%s: a token of the secret: %+v, %v", algorithm, p, err)
 		}
 	}

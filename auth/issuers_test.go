@@ -139,9 +139,10 @@ func TestWhyTokensAreRefused(t *testing.T) {
 		t.Errorf("the log says:\n%s", got)
 	}
 	out.Reset()
+	v = auth.NewVerifier(s, func() time.Time { return at }, slog.New(slog.NewTextHandler(&out, nil)))
 	for i := range 1000 {
-		if _, err := v.Verify(signed(hs256, fmt.Sprintf(`{"sub":"ann%d","exp":1760000100,"aud":"mail"}`, i), secret)); err != nil {
-			t.Fatal(err)
+		if _, err := v.Verify(signed(hs256, fmt.Sprintf(`{"sub":"ann%d","exp":1760000100,"aud":"mail"}`, i), secret)); err == nil {
+			t.Fatal("a token for another audience was accepted")
 		}
 	}
 	if got := out.String(); !strings.Contains(got, "auth.audience") || strings.Count(got, "\n") > 10 {

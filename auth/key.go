@@ -1,6 +1,7 @@
 package auth
 
 import (
+	"crypto/hmac"
 	"crypto/rand"
 	"crypto/sha256"
 	"encoding/base64"
@@ -13,7 +14,8 @@ import (
 // a digest of each key, and accepts a key with an unknown signature if it finds the digest (ADR 0060).
 
 const (
-	keyRemembered  = time.Hour // how long a [Verifier] caches an API key
+	keyRemembered  = time.Hour   // how long a [Verifier] caches an API key
+	keyInDoubt     = time.Minute // the same, if its record cannot be read
 	keyRandomBytes = 16
 )
 
@@ -60,6 +62,27 @@ func (v *Verifier) keptKey(key string, now time.Time) (Principal, error) {
 		return Principal{}, errForged
 	}
 	return decodeSession(b[macBytes:]).principal(now), nil
+}
+
+// signerOfKey returns the fingerprint of the secret that has signed a verified API key.
+func (s *HS256) signerOfKey(cluster, key string) string {
+	b, _ := base64.RawURLEncoding.DecodeString(strings.TrimPrefix(key, kindKey))
+	return s.signerOf(func(secret []byte) bool { return hmac.Equal(b[:macBytes], mac(secret, kindKey, cluster, b[macBytes:])) })
+}
+
+// detachKey makes a correctly signed API key independent of its secret, if the cluster has issued it. Any other key may have been forged
+// with a leaked secret.
+func (v *Verifier) detachKey(key string, p Principal, now time.Time) Principal {
+	if v.Kept == nil {
+		return p
+	}
+	switch kept, err := v.Kept(key); {
+	case err != nil:
+		p.Expires = now.Add(keyInDoubt)
+	case kept:
+		p.Signer = ""
+	}
+	return p
 }
 
 func (t SessionToken) principal(now time.Time) Principal {

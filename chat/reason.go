@@ -34,6 +34,7 @@ const (
 	ReasonSecondFactorNoQuorum      Reason = "second_factor_no_quorum"      // a second factor cannot be checked without a quorum
 	ReasonWrongCode                 Reason = "wrong_code"                   // the authenticator code or recovery code is wrong
 	ReasonCodeUsed                  Reason = "code_used"                    // the authenticator code has already been used
+	ReasonAuthenticatorUnreadable   Reason = "authenticator_unreadable"     // the authenticator app was set up under an auth secret that the cluster does not know
 	ReasonTooManyCodes              Reason = "too_many_codes"               // no code of this kind is accepted before the time Args.UntilMS
 	ReasonPasskeyRejected           Reason = "passkey_rejected"             // the passkey is unknown, or its response is not valid
 	ReasonPasskeyNeedsHost          Reason = "passkey_needs_host"           // passkeys require a host name and HTTPS

@@ -230,6 +230,11 @@ var levelFeatures = map[Level][]FeatureArea{
 		{"Threads", []string{
 			"replies that are [unread for everyone](../guides/messages.md#follow-a-thread) in a ticket or a small group conversation without a title",
 		}},
+		{"Security", []string{
+			"[sealed secrets](security.md#stored-secrets) of authenticator apps and webhooks",
+			"pausing the webhooks and push subscriptions of a [leaked auth secret](security.md#revoke-all-tokens-after-a-leak)",
+			"[expiry](../guides/push-notifications.md#register-a-device) of push subscriptions without a session",
+		}},
 	},
 }
 

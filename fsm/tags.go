@@ -153,7 +153,11 @@ var (
 	TagReplaceFactors   = declare(524, Level7, keyed, overwrites(ByKey, "factors"))
 	TagSetFactorPolicy  = declare(525, Level7, keyed, overwrites(ByKey, "factor policy"))
 
-	TagSetVisitorAddress = declare(761, Level9, keyed, overwrites(ByRouter, "email notices"))
+	TagSetVisitorAddress = declare(761, Level9, keyed, overwrites(ByRouter, "email notices")).also(833, Level10)
+
+	TagResealFactor        = declare(830, Level10, keyed, local)
+	TagAmendTarget         = declare(831, Level10, keyed, versioned)
+	TagAdoptVisitorAddress = declare(832, Level10, keyed, local)
 )
 
 // User groups; see fsm/user.
@@ -164,11 +168,12 @@ var (
 
 // Cluster webhooks; see fsm/webhook.
 var (
-	TagPutWebhook    = declare(380, Level4, keyed, overwrites(ByRouter, "webhook")) // without a key, each attempt has a new secret
+	TagPutWebhook    = declare(380, Level4, keyed, overwrites(ByRouter, "webhook")).also(835, Level10) // without a key, each attempt has a new secret
 	TagDeleteWebhook = declare(381, Level4, keyed, overwrites(ByKey, "webhook"))
 	TagRotateWebhook = declare(382, Level4, keyed, overwrites(ByKey, "webhook"))
-	TagResumeWebhook = declare(383, Level4, keyed, overwrites(ByKey, "webhook"))
+	TagResumeWebhook = declare(383, Level4, keyed, overwrites(ByKey, "webhook")).also(836, Level10)
 	TagSaveWebhook   = declare(384, Level4, keyed, versioned)
+	TagResealWebhook = declare(834, Level10, keyed, local)
 )
 
 // The cluster; see fsm/meta.

@@ -37,6 +37,7 @@ func (n *base) startAccounts(sockets *session.Registry) {
 	n.verifier.Current, n.verifier.Confine, n.verifier.Kept = n.startTokenOnboarding(), n.accounts.ConfineBearer, n.accounts.KeyKept
 	n.verifier.UserOfAddress = n.accounts.UserOfAddress
 	n.verifier.AccountOf, n.verifier.MayMove = n.accounts.AccountForToken, n.accounts.MayMove
+	n.secrets.Follow(func(secret *auth.HS256) { sockets.UseSecret(secret, time.Now()) })
 	n.background("session watcher", func(ctx context.Context) { n.accounts.Watch(ctx, sockets) })
 	n.background("token user checks", n.accounts.LookAtUsers)
 	n.background("two-factor policy load", n.accounts.LoadFactorPolicy)
@@ -69,6 +70,7 @@ func (n *Node) startAccountDuties() {
 	n.background("channel directory", n.channels.Run)
 	n.background("API key maintenance", n.accounts.KeepKeys)
 	n.background("default channels", func(ctx context.Context) { n.onboarding().Run(ctx, n.leaderJobs()) })
+	n.startResealing()
 	n.startEmailDuties()
 	n.startIssuerJobs()
 	n.startScheduler()

@@ -3,6 +3,7 @@ package node
 import (
 	"errors"
 
+	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/fsm/changes"
 	"github.com/chatnode/chatnode/fsm/webhook"
 	"github.com/chatnode/chatnode/internal/permanent"
@@ -37,11 +38,12 @@ func (n *Node) startChangeJobs() error {
 	}
 	jobs := n.leaderJobs()
 	deps := webhooks.Deps{
-		Clock:   n.clock,
+		Clock: n.clock, Secret: n.secrets.Signer,
 		Cluster: n.cluster, Stream: n.changes.stream, Router: n.router, Client: webhooks.NewClient(dialer.Via(n.how.Machine.Network)),
 		Led: jobs.Led, Read: jobs.Read, WaitApplied: n.host.WaitApplied, Metrics: n.metrics, Logger: n.log, Paused: n.deliveryPaused(),
 	}
 	n.changes.webhooks = webhooks.NewSender(deps)
+	n.secrets.Follow(func(*auth.HS256) { n.changes.webhooks.SecretChanged() })
 	n.background("cluster webhooks", n.changes.webhooks.Run)
 	n.background("change index trimmer", changestream.Trimmer{Host: jobs, Keep: n.cfg.Changes.Keep}.Run)
 	return nil

@@ -87,7 +87,7 @@ type Advertise struct {
 type Auth struct {
 	Secret     string `json:"secret"` // of the tokens; no flag, since flags are public
 	SecretFile string `json:"secret_file" help:"file that contains the secret for signing and verifying tokens"`
-	Audience   string `json:"audience" help:"required aud claim of tokens (default: the claim is not checked)"`
+	Audience   string `json:"audience" help:"required aud claim of tokens (default: tokens must not have one)"`
 
 	AcceptSecretFiles []string `json:"accept_secret_files" help:"files that contain additional auth secrets, which are accepted during a secret rotation"`
 	Issuers           []Issuer `json:"issuers"` // whose tokens hold besides those of the secrets

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"log/slog"
 	"net"
+	"sync/atomic"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
@@ -27,6 +28,7 @@ import (
 	"github.com/chatnode/chatnode/service/overload"
 	"github.com/chatnode/chatnode/service/presence"
 	"github.com/chatnode/chatnode/service/push"
+	"github.com/chatnode/chatnode/service/reseal"
 	"github.com/chatnode/chatnode/service/search"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/mover"
@@ -63,6 +65,7 @@ type Node struct {
 	stores         datadir.Stores
 	reserve        *store.Reserve
 	scrub          *jobs.Scrub
+	resealing      atomic.Pointer[reseal.Job] // nil until the node has started
 	host           *raftgroup.Host
 	peers          *peer.Server
 	tunnels        net.Listener
@@ -194,6 +197,7 @@ func (n *Node) start(ctx context.Context) error {
 	if err := errors.Join(datadir.CopyIdentity(n.dir), datadir.TakeDamage(n.dir)); err != nil {
 		return err
 	}
+	n.secrets.KeepKeysIn(n.dir, n.log)
 	if err := n.openAuth(secret); err != nil {
 		return err
 	}

@@ -367,6 +367,7 @@ func (n *Node) status() shard.NodeStatus {
 		FreeBytes: int64(n.reserve.Free()), DiskFull: n.reserve.Full(), LogBytes: n.stores.Logs.Stats().Bytes, Bucket: n.bucketStatus(),
 		IndexBehindMS: n.search.Behind().Milliseconds(), ScrubOverdueMS: n.scrub.Overdue().Milliseconds(), Backup: n.archives.Continuous(),
 		Health: *n.health.Own(), LateJobs: n.cpu.Late(), BackupDestinations: n.archives.Destinations(), RoundTripsMS: n.pool.ZoneRoundTrips(),
+		Secrets: n.resealing.Load().Status(),
 	}
 }
 

@@ -59,7 +59,8 @@ type NodeStatus struct {
 
 	BeforeSend string `json:"before_send,omitempty"` // fingerprint of the before-send webhook's settings; "" if there is none
 
-	Email EmailStatus `json:"email,omitzero"`
+	Email   EmailStatus   `json:"email,omitzero"`
+	Secrets SecretsStatus `json:"secrets,omitzero"`
 
 	// For people. Only placement decides by one of them: the free space.
 	Version   string `json:"version,omitempty"`

@@ -34,7 +34,7 @@ type Factor struct {
 	CreatedMS int64
 	UsedMS    int64
 	ProvedMS  int64  // the [Proof.AtMS] that was last accepted
-	Key       []byte // the secret of an authenticator app, or the public key of a passkey
+	Key       []byte // the secret of an authenticator app, which is sealed from feature level 10, or the public key of a passkey
 
 	// Only for a passkey.
 	Host       string // the WebAuthn relying party ID

@@ -16,11 +16,7 @@ func (s *FactorState) Violates(policy FactorPolicy) bool {
 // ReadViolations finds the sessions that violate a policy in the next page of accounts, and exceeds `most` only to finish an account. It
 // returns the last user that it has read, or "" if there are no more.
 func ReadViolations(r fsm.Reader, group uint32, policy FactorPolicy, after chat.UserID, most int) (found []FactorsQuery, last chat.UserID, err error) {
-	b, err := accounts(nil, r, group, after)
-	if err != nil {
-		return nil, "", err
-	}
-	page, err := AccountsQuery{}.Decode(b)
+	page, err := ReadAccounts(r, group, after)
 	for i := 0; i < len(page) && len(found) < most && err == nil; i++ {
 		a := &page[i]
 		last = a.User

@@ -105,7 +105,7 @@ func ReadMailbox(r fsm.Reader, group uint32, user chat.UserID) (m Mailbox, err e
 	if m.Addresses, err = readAll(r, group, user, kindAddress, readAddress); err != nil {
 		return m, err
 	}
-	visitor, found, err := find[VisitorAddress](r, userKey(group, user, kindVisitorAddress, ""))
+	visitor, found, err := ReadVisitorAddress(r, group, user)
 	if err != nil {
 		return m, err
 	} else if found {

@@ -156,6 +156,7 @@ type Login struct {
 
 	Provisional bool // it has those rights only because the account could not be read
 	Confined    bool // it has those rights because of its token, whatever the account says
+	Privileged  bool // its token has an administrative role, so it never has those rights
 
 	// Confirmed belongs to the goroutine that checks the process's connections. It is true if the credential was valid at or after the
 	// process's [Position] in the user's Raft group.

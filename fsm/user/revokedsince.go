@@ -70,7 +70,8 @@ func (c Comparison) devices(then *Known) error {
 	targets, err := ReadTargets(c.Then, c.ThenGroup, u)
 	for _, t := range targets {
 		later, _, err := find[Target](c.Later, userKey(c.LaterGroup, u, kindTarget, string(t.Device)))
-		if err == nil && !bytes.Equal(later.JSON, t.JSON) {
+		amended := later.Amendments > 0 && later.SetMS == t.SetMS // it is still the same registration
+		if err == nil && !amended && !bytes.Equal(later.JSON, t.JSON) {
 			err = c.Repeat(fmt.Sprintf("the push subscription or webhook %s of %s", t.Device, u), SetTarget{User: u, Device: t.Device})
 		}
 		if err != nil {

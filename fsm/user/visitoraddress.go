@@ -17,6 +17,8 @@ type VisitorAddress struct {
 	Page     string      // the URL of the site's page with the chat, to which notices link
 	Language string
 	SinceMS  int64 // when its link was issued
+
+	Signer string // the fingerprint of the auth secret that signed the link, or that has taken over from it; feature level 10
 }
 
 // Walk implements [fsm.Walker].
@@ -26,6 +28,7 @@ func (a *VisitorAddress) Walk(f *fsm.Codec) {
 	fsm.Text(f, 3, &a.Page)
 	fsm.Text(f, 4, &a.Language)
 	fsm.Uint(f, 5, &a.SinceMS, math.MaxInt64)
+	fsm.Text(f, 6, &a.Signer)
 }
 
 // SetVisitorAddress stores a confirmed [VisitorAddress], and turns the user's email notices on. It is also the content of the emailed link,
@@ -44,7 +47,12 @@ func (c *SetVisitorAddress) Walk(f *fsm.Codec) {
 }
 
 // Tag implements [fsm.Command].
-func (SetVisitorAddress) Tag() fsm.Tag { return fsm.TagSetVisitorAddress }
+func (c SetVisitorAddress) Tag() fsm.Tag {
+	if c.To.Signer != "" {
+		return fsm.TagSetVisitorAddress.At(fsm.Level10)
+	}
+	return fsm.TagSetVisitorAddress
+}
 
 // AppendBody implements [fsm.Command].
 func (c SetVisitorAddress) AppendBody(b []byte) []byte { return fsm.Write(b, c) }

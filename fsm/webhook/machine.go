@@ -1,6 +1,7 @@
 package webhook
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/chatnode/chatnode/chat"
@@ -42,7 +43,9 @@ func notify(tx *fsm.Tx) {
 	}
 }
 
-var rules = fsm.MustRules(fsm.RuleOf(applyPut), fsm.RuleOf(applyDelete), fsm.RuleOf(applyRotate), fsm.RuleOf(applyResume), fsm.RuleOf(applySave))
+var rules = fsm.MustRules(
+	fsm.RuleOf(applyPut), fsm.RuleOf(applyDelete), fsm.RuleOf(applyRotate), fsm.RuleOf(applyResume), fsm.RuleOf(applySave), fsm.RuleOf(applyReseal),
+)
 
 // Decode decodes a command of this package.
 func Decode(b []byte) (fsm.Command, error) {
@@ -69,7 +72,13 @@ var (
 	invalid  = fsm.Refuse(chat.Invalid, "the cluster webhook is incomplete, or exceeds a limit")
 )
 
-func validSecret(secret string) bool { return secret != "" && len(secret) <= secretBytesMax }
+func validSecret(tx *fsm.Tx, secret string) bool {
+	most := secretBytesMax
+	if tx.Level >= fsm.Level10 {
+		most = sealedBytesMax
+	}
+	return secret != "" && len(secret) <= most
+}
 
 // revise stores an operator's change.
 func revise(tx *fsm.Tx, w *Webhook) error {
@@ -86,7 +95,7 @@ func applyPut(tx *fsm.Tx, c Put) (res fsm.Result, err error) {
 		return res, err
 	case !chat.ValidID(c.Name) || c.Settings.Lanes == 0 || c.Settings.URL == "" || len(c.Settings.URL) > URLBytesMax:
 		return invalid, nil
-	case !exists && (!validSecret(c.Secret) || len(c.Offsets) == 0):
+	case !exists && (!validSecret(tx, c.Secret) || len(c.Offsets) == 0):
 		return invalid, nil
 	case !exists:
 		w = Webhook{Name: c.Name, ID: c.ID, Secret: c.Secret, Offsets: c.Offsets}
@@ -94,7 +103,7 @@ func applyPut(tx *fsm.Tx, c Put) (res fsm.Result, err error) {
 	if w.ID == c.ID {
 		res.Data = []byte{1}
 	}
-	w.Settings = c.Settings
+	w.Settings, w.Signer = c.Settings, cmp.Or(c.Signer, w.Signer)
 	return res, revise(tx, &w)
 }
 
@@ -111,7 +120,7 @@ func applyRotate(tx *fsm.Tx, c Rotate) (fsm.Result, error) {
 	switch {
 	case err != nil || !exists:
 		return notFound, err
-	case !validSecret(c.Secret):
+	case !validSecret(tx, c.Secret):
 		return invalid, nil
 	case c.Secret == w.Secret: // a retry must not displace the previous secret
 		return fsm.Result{}, nil
@@ -131,6 +140,7 @@ func applyResume(tx *fsm.Tx, c Resume) (fsm.Result, error) {
 	for s, offset := range c.SkipTo {
 		w.Offsets[s] = max(w.Offsets[s], offset)
 	}
+	w.Signer = cmp.Or(c.Signer, w.Signer)
 	return fsm.Result{}, revise(tx, &w)
 }
 
@@ -148,5 +158,19 @@ func applySave(tx *fsm.Tx, c Save) (fsm.Result, error) {
 	if c.Revision == w.Revision {
 		w.Failures = c.Failures
 	}
+	return fsm.Result{}, write(tx.W, tx.Group, &w)
+}
+
+func applyReseal(tx *fsm.Tx, c Reseal) (fsm.Result, error) {
+	w, exists, err := read(tx.W, tx.Group, c.Name)
+	switch current := w.ID == c.ID && w.Revision == c.Revision; {
+	case err != nil || !exists || !current:
+		return fsm.Result{}, err
+	case !validSecret(tx, c.Secret) || len(c.OldSecret) > sealedBytesMax:
+		return invalid, nil
+	}
+	w.Secret, w.OldSecret, w.Signer = c.Secret, c.OldSecret, c.Signer
+	tx.Erase(keyOf(tx.Group, c.Name), keyOf(tx.Group, c.Name))
+	notify(tx)
 	return fsm.Result{}, write(tx.W, tx.Group, &w)
 }

@@ -21,6 +21,7 @@ const (
 	ErrorBytesMax = 300
 
 	secretBytesMax = 128
+	sealedBytesMax = 256 // from feature level 10
 )
 
 // Settings are the parts of a webhook that an operator chooses.
@@ -68,9 +69,13 @@ type Webhook struct {
 	Revision uint64
 	Settings Settings
 
-	Secret         string
+	Secret         string // sealed from feature level 10, like OldSecret
 	OldSecret      string // also signs requests until OldSecretEndMS
 	OldSecretEndMS int64
+
+	// Signer is the fingerprint of the auth secret under which an operator last set the webhook up or resumed it, or of the secret that has
+	// taken over from that one. It requires feature level 10.
+	Signer string
 
 	Failures []Failure
 	Offsets  []changes.Offset // for every slot, the offset up to which the receiver has accepted the entries
@@ -87,6 +92,7 @@ func (w *Webhook) Walk(f *fsm.Codec) {
 	fsm.Uint(f, 7, &w.OldSecretEndMS, math.MaxInt64)
 	fsm.List(f, 8, &w.Failures, LanesMax, (*Failure).Walk)
 	walkOffsets(f, 9, &w.Offsets)
+	fsm.Text(f, 10, &w.Signer)
 }
 
 // walkOffsets encodes or decodes an optional field that has one offset for every slot.

@@ -71,8 +71,9 @@ func (a *admin) switchChangeStream(enabled bool) handler {
 	}
 }
 
-func (a *admin) webhooks() webhooks.Manager {
-	return webhooks.Manager{Secret: a.Signer, Router: a.Router, Stream: a.Changes, Clock: a.Clock}
+func (a *admin) webhooks(ctx context.Context) webhooks.Manager {
+	caller, _ := ctx.Value(operatorKey{}).(auth.Principal)
+	return webhooks.Manager{Secret: a.Signer, Signer: caller.Signer, Router: a.Router, Stream: a.Changes, Clock: a.Clock}
 }
 
 // webhookName returns the name in the path of a request.
@@ -90,7 +91,7 @@ type WebhookList struct {
 }
 
 func (a *admin) listWebhooks(r *http.Request) (any, error) {
-	list, err := a.webhooks().List(r.Context())
+	list, err := a.webhooks(r.Context()).List(r.Context())
 	if !callerOf(r).Admin {
 		hideURLs(list)
 	}
@@ -112,7 +113,7 @@ type WebhookResponse struct {
 }
 
 func (a *admin) putWebhook(r *http.Request) (any, error) {
-	s, err := a.webhooks().Settings(r.Context(), webhookName(r))
+	s, err := a.webhooks(r.Context()).Settings(r.Context(), webhookName(r))
 	if err != nil {
 		return nil, err
 	}
@@ -120,12 +121,12 @@ func (a *admin) putWebhook(r *http.Request) (any, error) {
 	if err := decodeStrict(r, &s, `{"url":"https://example.org/chat-events","max_batch":100}`); err != nil {
 		return nil, err
 	}
-	secret, err := a.webhooks().Put(r.Context(), webhookName(r), s)
+	secret, err := a.webhooks(r.Context()).Put(r.Context(), webhookName(r), s)
 	return WebhookResponse{Name: webhookName(r), Secret: secret}, err
 }
 
 func (a *admin) deleteWebhook(r *http.Request) (any, error) {
-	deleted, err := a.webhooks().Delete(r.Context(), webhookName(r))
+	deleted, err := a.webhooks(r.Context()).Delete(r.Context(), webhookName(r))
 	return WebhookResponse{Name: webhookName(r), Deleted: deleted}, err
 }
 
@@ -144,7 +145,7 @@ func (a *admin) rotateWebhookSecret(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, chat.E("webhook", chat.Invalid, "overlap must be a duration such as 24h", err)
 	}
-	secret, err := a.webhooks().RotateSecret(r.Context(), webhookName(r), req.Secret, overlap)
+	secret, err := a.webhooks(r.Context()).RotateSecret(r.Context(), webhookName(r), req.Secret, overlap)
 	return WebhookResponse{Name: webhookName(r), Secret: secret}, err
 }
 
@@ -162,11 +163,11 @@ func (a *admin) resumeWebhook(r *http.Request) (any, error) {
 	name := webhookName(r)
 	switch {
 	case req.SkipEvent == nil:
-		return WebhookResponse{Name: name}, a.webhooks().Resume(r.Context(), name, req.SkipBacklog)
+		return WebhookResponse{Name: name}, a.webhooks(r.Context()).Resume(r.Context(), name, req.SkipBacklog)
 	case req.SkipBacklog:
 		return nil, chat.E("webhook", chat.Invalid, "skip either one event or the whole backlog, not both", nil)
 	}
-	return WebhookResponse{Name: name}, a.webhooks().SkipEvent(r.Context(), name, *req.SkipEvent)
+	return WebhookResponse{Name: name}, a.webhooks(r.Context()).SkipEvent(r.Context(), name, *req.SkipEvent)
 }
 
 // webhookStatus returns the webhooks for the cluster status. It returns none unless they can be read quickly, because the status matters
@@ -174,7 +175,7 @@ func (a *admin) resumeWebhook(r *http.Request) (any, error) {
 func (a *admin) webhookStatus(ctx context.Context) []webhooks.Status {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout/2)
 	defer cancel()
-	list, _ := a.webhooks().List(ctx)
+	list, _ := a.webhooks(ctx).List(ctx)
 	hideURLs(list)
 	return list
 }

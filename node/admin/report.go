@@ -126,6 +126,8 @@ type ClusterReport struct {
 
 	Frontends []frontends.Frontend `json:"frontends"`
 	Webhooks  []webhooks.Status    `json:"webhooks,omitempty"`
+
+	SecretsPending bool `json:"secrets_pending,omitempty"` // a leader has yet to check that its stored secrets are sealed with the signing secret
 }
 
 // answer is what one node said of itself, or why it said nothing.

@@ -210,7 +210,9 @@ func (a *admin) guard(rule authz.Rule, next endpoint) endpoint {
 			}
 		}
 		r = api.WithIdempotencyKey(api.WithClient(r, p.User), p.User)
-		return a.audited(w, r.WithContext(context.WithValue(r.Context(), operatorKey{}, p)), p.User, next)
+		ctx, stop := a.untilWithdrawn(r.Context(), p)
+		defer stop()
+		return a.audited(w, r.WithContext(context.WithValue(ctx, operatorKey{}, p)), p.User, next)
 	}
 }
 
@@ -291,6 +293,7 @@ func (d Deps) Report(ctx context.Context, m *shard.Map, hooks func() []webhooks.
 	report.addSlots(m, a.rules(), answers)
 	report.addWebhooks(hooks())
 	report.addLateRequests(answers)
+	report.addStoredSecrets(m, answers)
 	report.SpentAbandon = d.SpentAbandon
 	return report
 }

@@ -1,10 +1,15 @@
 package admin
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
+	"time"
 
+	"github.com/chatnode/chatnode/auth"
+	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/shard"
 )
 
@@ -50,5 +55,56 @@ func (r *ClusterReport) compareSecrets() {
 			"use the same values on all nodes: %s", strings.Join(parts, "; "))
 	} else {
 		r.Hints = append(r.Hints, "a rotation of the auth secret is in progress, and all nodes accept both secrets: "+strings.Join(parts, "; "))
+	}
+}
+
+// addStoredSecrets reports what the leaders have found in their last scans of the data that depends on the auth secret.
+func (r *ClusterReport) addStoredSecrets(m *shard.Map, answers map[shard.NodeID]answer) {
+	var all shard.SecretsStatus
+	rotating := false
+	for i := range m.Nodes {
+		s := answers[m.Nodes[i].ID].status
+		rotating = rotating || s.Secrets.Pending && len(s.KeyIDs) > 1
+		all.Merge(s.Secrets)
+	}
+	r.SecretsPending = all.Pending
+	if rotating { // every new leader scans, which is otherwise not worth a hint
+		r.Hints = append(r.Hints, "the signing secret is still taking over stored secrets and webhooks: keep the old one in auth.accept_secret_files")
+	}
+	if all.Unreadable.Count > 0 {
+		r.worsen(Degraded, "another auth secret has sealed the secrets of %s: add it to auth.accept_secret_files, "+
+			"or set them up again (for an app, run chatnode user reset-two-factor USER)", listFindings(all.Unreadable))
+	}
+	if all.Paused.Count > 0 {
+		r.Hints = append(r.Hints, fmt.Sprintf("replacing the auth secret has paused %s: review them with chatnode user sessions USER, "+
+			"and either register them again or revoke them", listFindings(all.Paused)))
+	}
+}
+
+func listFindings(f shard.Findings) string {
+	list := strings.Join(f.Names, ", ")
+	if more := f.Count - len(f.Names); more > 0 {
+		list += fmt.Sprintf(" and %d more", more)
+	}
+	return list
+}
+
+// withdrawnCheck is the interval at which a long request, such as an export or a backup, checks that its token's secret is still accepted.
+const withdrawnCheck = time.Second
+
+// untilWithdrawn returns a context that is canceled when the auth secret that signed the caller's token is withdrawn.
+func (a *admin) untilWithdrawn(ctx context.Context, p auth.Principal) (_ context.Context, stop func()) {
+	ctx, cancel := context.WithCancelCause(ctx)
+	var watching sync.WaitGroup
+	watching.Go(func() {
+		for mono.Sleep(ctx, withdrawnCheck) {
+			if a.Verifier.Withdrawn(p) {
+				cancel(auth.ErrWithdrawn)
+			}
+		}
+	})
+	return ctx, func() {
+		cancel(nil)
+		watching.Wait()
 	}
 }

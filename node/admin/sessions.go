@@ -6,6 +6,7 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/service/push"
 )
 
 // SessionAnswer describes a user's session on one device, or a bot's API key.
@@ -17,9 +18,20 @@ type SessionAnswer struct {
 	Scopes    []string      `json:"scopes,omitempty"` // set only for API keys
 }
 
-// SessionsAnswer lists the sessions of a user.
+// SubscriptionAnswer describes a device's push subscription or webhook, without anything that would let the reader send to it.
+type SubscriptionAnswer struct {
+	Device    chat.DeviceID `json:"device"`
+	Kind      string        `json:"kind"`
+	Host      string        `json:"host,omitempty"` // of the endpoint
+	State     push.State    `json:"state"`
+	SetMS     int64         `json:"set_ms"`
+	ExpiresMS int64         `json:"expires_ms,omitempty"` // unless it is renewed
+}
+
+// SessionsAnswer lists the sessions of a user, and what receives the user's messages without a connection.
 type SessionsAnswer struct {
-	Sessions []SessionAnswer `json:"sessions"`
+	Sessions      []SessionAnswer      `json:"sessions"`
+	Subscriptions []SubscriptionAnswer `json:"subscriptions,omitempty"`
 }
 
 func (a *admin) sessions(r *http.Request) (any, error) {
@@ -38,7 +50,16 @@ func (a *admin) sessions(r *http.Request) (any, error) {
 			answer.Sessions[i].Scopes = auth.Scopes(s.Scopes).Names()
 		}
 	}
-	return answer, nil
+	all, err := a.Accounts.Subscriptions(r.Context(), u)
+	for i := range all {
+		s := &all[i]
+		one := SubscriptionAnswer{Device: s.Device, Kind: s.Kind, State: s.State, SetMS: s.SetMS, ExpiresMS: s.ExpiresMS}
+		if s.Endpoint != "" {
+			one.Host = s.Host()
+		}
+		answer.Subscriptions = append(answer.Subscriptions, one)
+	}
+	return answer, err
 }
 
 func (a *admin) endSession(r *http.Request, req UserRequest) (any, error) {

@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sync"
 	"sync/atomic"
 
 	"github.com/chatnode/chatnode/auth"
@@ -29,6 +30,11 @@ type Secrets struct {
 	file     string
 	cluster  string
 	issuers  []*auth.Issuer
+
+	former formerKeys
+
+	mu        sync.Mutex // guards followers, and orders their calls
+	followers []func(*auth.HS256)
 
 	signer atomic.Pointer[auth.HS256]
 	keyIDs atomic.Pointer[[]string]
@@ -66,12 +72,27 @@ func (s *Secrets) Load(secret, file string, acceptFiles []string, watcher *reloa
 func (s *Secrets) use(secret []byte, accepted [][]byte) error {
 	accepted = slices.DeleteFunc(slices.Clone(accepted), func(b []byte) bool { return textfile.Word(b) == "" })
 	signer, err := auth.NewHS256(secret, s.audience, accepted...)
-	if err == nil {
-		s.signer.Store(signer)
-		s.updateVerifier()
-		s.SetKeyIDs(secret, accepted...)
+	if err != nil {
+		return err
 	}
-	return err
+	s.former.add(signer.StorageKey())
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.signer.Store(signer.WithFormerKeys(s.former.keys))
+	s.updateVerifier()
+	s.SetKeyIDs(secret, accepted...)
+	for _, changed := range s.followers {
+		changed(s.Signer())
+	}
+	return nil
+}
+
+// Follow calls changed with the current secrets, and again whenever they change. It may be called at any time after [Secrets.Load].
+func (s *Secrets) Follow(changed func(*auth.HS256)) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.followers = append(s.followers, changed)
+	changed(s.Signer())
 }
 
 // Trust makes the verifier accept the account tokens of a cluster, and the tokens of external issuers.

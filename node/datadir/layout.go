@@ -18,6 +18,7 @@ const (
 	AbandonedDir     = "abandoned"    // see [Abandon]
 	BackupsFile      = "backups.json" // the progress of backups, which package admin records
 	ScrubFile        = "scrub"        // the number of a recently verified table, which package jobs records
+	StorageKeysFile  = "storage.keys" // what opens the stored secrets that earlier auth secrets have sealed; see package credentials
 	stateDir         = "state"
 	discardedDir     = "discarded"
 	segmentDir       = "log-segments"

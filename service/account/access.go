@@ -115,8 +115,7 @@ func (s *Access) ended(u chat.UserID, err error) {
 	}
 }
 
-// Live returns an error if a token's session was revoked, or its user was disabled or deleted. An administrator's token that is signed
-// with the cluster's secret and has no session is always accepted, so that operators can regain access.
+// Live returns an error if a token's session was revoked, or its user was disabled or deleted. Only the built-in operator is exempt.
 func (s *Access) Live(p auth.Principal) error {
 	_, err := s.Current(p)
 	return err
@@ -152,14 +151,16 @@ func (s *Access) MayConnect(p auth.Principal) error {
 // liveWithin checks a token, and relies on a cached verdict only if it is younger than `life`.
 func (s *Access) liveWithin(p auth.Principal, life time.Duration) (verdict, error) {
 	id := credentialOf(p)
-	if p.Epoch == 0 && p.Admin && p.Secret {
-		s.reserveAdminName(p.User)
+	if p.IsOperator() {
 		return verdict{}, nil
+	}
+	if p.Epoch == 0 && p.Admin {
+		s.reserveAdminName(p.User)
 	}
 	v, known := s.cached(id)
 	permanent := known && !v.live() && id.Epoch != 0 // a user can be enabled again, but a revoked session never becomes valid
 	if !permanent && s.deps.Now().Sub(v.at) >= life {
-		fresh, err, _ := s.reading.Do(fmt.Sprintf("%s %s %d", id.User, id.Device, id.Epoch), func() (any, error) { return s.verify(id, p.Key) })
+		fresh, err, _ := s.reading.Do(fmt.Sprintf("%s %s %d", id.User, id.Device, id.Epoch), func() (any, error) { return s.verify(id, &p) })
 		if err != nil {
 			return v, err
 		}
@@ -188,7 +189,7 @@ func adminHandle(u chat.UserID) string { return "admin:" + string(u) }
 // waits only briefly, because operators need such tokens when there is no quorum.
 func (s *Access) reserveAdminName(u chat.UserID) {
 	id, at := user.SessionID{User: u, Device: adminVerdict}, s.deps.Now()
-	if v, _ := s.cached(id); v.confirmed || at.Sub(v.at) < verdictLife || u == cliUser || !user.ValidName(u) {
+	if v, _ := s.cached(id); v.confirmed || at.Sub(v.at) < verdictLife || !user.ValidName(u) {
 		return
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), s.deps.RoundTrip.Timeout(leaderWait))
@@ -199,9 +200,9 @@ func (s *Access) reserveAdminName(u chat.UserID) {
 
 // verify reads whether a credential is valid, and caches the result. An API key never expires, so it is accepted only if the leader
 // confirms it. For other tokens, an outage of one Raft group must not lock its users out of the conversations in all other groups.
-func (s *Access) verify(id user.SessionID, isKey bool) (verdict, error) {
+func (s *Access) verify(id user.SessionID, p *auth.Principal) (verdict, error) {
 	wait := s.deps.RoundTrip.Timeout(leaderWait)
-	if isKey {
+	if p.Key {
 		wait = liveWait
 	}
 	v := verdict{at: s.deps.Now()}
@@ -212,13 +213,14 @@ func (s *Access) verify(id user.SessionID, isKey bool) (verdict, error) {
 	case err == nil:
 		v.status, v.confirmed = statusOf(&known, id), true
 		v.registration, v.onlyTokens = known.Request, known.Request.IsZero() && known.Flags&user.Bot == 0
-	case isKey:
+	case p.Key:
 		return v, errKeyUnverified(err)
 	default:
 		v = s.verdictWithoutLeader(context.Background(), id, v.at)
 	}
 	s.remember(id, v)
-	if id.Epoch == 0 && !known.Exists && user.ValidName(id.User) {
+	needsAccount := id.Epoch == 0 && !p.Admin // see [Access.reserveAdminName]
+	if needsAccount && !known.Exists && user.ValidName(id.User) {
 		s.lookLater(id.User)
 	}
 	return v, nil

@@ -340,7 +340,8 @@ func tokensOfOthersEnd(t *testing.T) {
 		t.Fatal(err)
 	}
 	becomes(chat.Unauthenticated)
-	h.holds("an operator under his name", mint(auth.Principal{User: "carl", Admin: true}), chat.OK)
+	h.holds("an administrator under his name", mint(auth.Principal{User: "carl", Admin: true}), chat.Unauthenticated)
+	h.holds("the built-in operator", mint(auth.Principal{User: auth.Operator, Admin: true}), chat.OK)
 	if id := <-s.out; id.User != "carl" {
 		t.Errorf("the connection of %s was closed, want carl's", id.User)
 	}

@@ -157,9 +157,33 @@ func (s *SignIn) checkProof(state *user.FactorState, p *twofactor.Proof) (out ch
 		out.proof, err = c.ceremony(state).Verify(p.Passkey)
 		out.proof.AtMS, out.proof.Stamp = c.IssuedMS, c.Stamp
 	case p.Code != "":
-		out.proof = factor.CheckCode(state.Account.User, state.Factors.List, p.Code, s.clusterNow())
+		out.proof, err = s.checkCode(state, p.Code)
 	}
 	return out, err
+}
+
+var errAuthenticatorUnreadable = chat.E(opFactors, chat.Forbidden, "the server cannot check this app's codes, because the auth secret has changed: "+
+	"use a recovery code or a passkey, or ask an administrator to reset two-factor sign-in", nil).WithReason(chat.ReasonAuthenticatorUnreadable)
+
+// checkCode checks an authenticator code or a recovery code. An app whose secret cannot be unsealed accepts no code, and remains required.
+func (s *SignIn) checkCode(state *user.FactorState, code string) (user.Proof, error) {
+	var apps []user.Factor
+	unreadable := false
+	for _, app := range state.Factors.List {
+		if app.IsPasskey() {
+			continue
+		}
+		if key, ok := s.deps.Secret().OpenStored(factor.SealingPurpose(app.ID), string(app.Key)); ok {
+			apps = append(apps, user.Factor{ID: app.ID, Key: []byte(key)})
+		} else {
+			unreadable = true
+		}
+	}
+	proof := factor.CheckCode(state.Account.User, apps, code, s.clusterNow())
+	if unreadable && proof.Kind == user.ByTOTP {
+		return user.Proof{}, errAuthenticatorUnreadable
+	}
+	return proof, nil
 }
 
 // checkSetup checks the answer to a setup challenge. Wrong codes need no limit here, because the caller was given the secret.
@@ -169,6 +193,9 @@ func (s *SignIn) checkSetup(state *user.FactorState, c *challenge, p *twofactor.
 		e.Factor, err = c.ceremony(state).Register(c.FactorID, p.Passkey)
 	} else if atMS, ok := factor.MatchTOTP(c.Random, p.Code, s.clusterNow()); ok {
 		e.Factor = user.Factor{ID: c.FactorID, Key: c.Random, ProvedMS: atMS}
+		if s.deps.Store.Level() >= fsm.Level10 {
+			e.Factor.Key = []byte(s.deps.Secret().SealStored(factor.SealingPurpose(c.FactorID), string(c.Random)))
+		}
 	} else {
 		err = user.WrongCode().Err(opFactors)
 	}

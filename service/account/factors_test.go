@@ -178,10 +178,14 @@ func TestSecondFactorCodeWorksOnce(t *testing.T) {
 
 		rotated, err := auth.NewHS256([]byte("another secret of more than 32 bytes"), "")
 		p.ok(err)
+		former := []auth.StorageKey{p.deps.Secret().StorageKey()}
 		p.deps.Secret = func() *auth.HS256 { return rotated }
 		p.Service = account.New(p.deps)
-		p.ok(p.login(p.code(codeStep)))
+		p.fails(chat.ReasonAuthenticatorUnreadable, p.login(p.code(codeStep))) // as after a restore with another secret
 		p.ok(p.login(p.recovery[1]))
+		p.deps.Secret = func() *auth.HS256 { return rotated.WithFormerKeys(former) }
+		p.Service = account.New(p.deps)
+		p.ok(p.login(p.code(codeStep)))
 	})
 }
 

@@ -26,11 +26,11 @@ type VisitorRequest struct {
 	Page string // see [user.VisitorAddress]
 }
 
-// VisitorAddress returns the confirmed address at which a visitor gets a conversation's messages, or "" if there is none or they have
-// unsubscribed.
+// VisitorAddress returns the confirmed address at which a visitor gets a conversation's messages, or "" if there is none, if it is
+// paused, or if they have unsubscribed.
 func (s *Mail) VisitorAddress(ctx context.Context, u chat.UserID, id chat.ConvID) (string, error) {
 	m, err := s.mailbox(ctx, u)
-	if err != nil || m.AsVisitor().Conv != id {
+	if err != nil || m.AsVisitor().Conv != id || s.deps.Secret().Withdrawn(m.AsVisitor().Signer) {
 		return "", err
 	}
 	if enabled, err := ask(ctx, s.backend, user.EmailNoticesQuery{User: u}); err != nil || !enabled {
@@ -91,12 +91,16 @@ func checkPage(page string) error {
 // ConfirmVisitorAddress redeems a link of [Mail.RequestVisitorAddress]. It needs no sign-in, because the visitor may read their email on
 // another device. After a failure, the same link can be used again.
 func (s *Mail) ConfirmVisitorAddress(ctx context.Context, token string) (user.VisitorAddress, error) {
-	body, ok := s.deps.Secret().VerifyValue(kindVisitor, s.deps.Cluster, pasted(token))
+	secret := s.deps.Secret()
+	body, ok := secret.VerifyValue(kindVisitor, s.deps.Cluster, pasted(token))
 	link, err := fsm.Read[user.SetVisitorAddress](body)
 	nowMS := s.clusterNow().UnixMilli()
 	current := nowMS <= link.To.SinceMS+verifyLife.Milliseconds() && !fsm.Future(link.To.SinceMS, nowMS)
 	if !ok || err != nil || !current {
 		return user.VisitorAddress{}, errLinkExpired
+	}
+	if s.deps.Store.Level() >= fsm.Level10 {
+		link.To.Signer = secret.Fingerprint()
 	}
 	if _, err = s.do(ctx, opEmail, string(link.To.Conv), conv.EmailAll{Conv: link.To.Conv, User: link.User}); err == nil {
 		_, err = s.do(ctx, opEmail, string(link.User), link)

@@ -21,7 +21,7 @@ import (
 
 // cliUser is the user in the tokens that the CLI signs with the auth secret. It is reserved even before its first use. Whoever
 // registered it could pose as the operator, or lock the CLI out of the application role by deleting the account.
-const cliUser chat.UserID = "operator"
+const cliUser = auth.Operator
 
 // Registration is a request to create an account.
 type Registration struct {

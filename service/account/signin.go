@@ -397,14 +397,22 @@ func (s *SignIn) confirm(ctx context.Context, who auth.Principal, password, addr
 	return a, err
 }
 
-// EndOne revokes one session or API key. It returns a [chat.NotFound] error if there is none for the device.
+// EndOne revokes the session or API key of a device, and its push subscription or webhook. It returns a [chat.NotFound] error if the
+// device has neither.
 func (s *SignIn) EndOne(ctx context.Context, u chat.UserID, device chat.DeviceID) error {
 	k, err := s.directory.Known(ctx, u)
 	if err != nil {
 		return err
 	}
-	if !slices.ContainsFunc(k.Sessions, func(one user.Session) bool { return one.Device == device }) {
-		return chat.E("end", chat.NotFound, "the user has no session on this device", nil)
+	sub, err := s.subscription(ctx, u, device)
+	if sub != nil {
+		err = s.SetPushTarget(ctx, auth.Principal{User: u}, device, nil)
 	}
-	return s.End(ctx, u, device, 0)
+	switch {
+	case slices.ContainsFunc(k.Sessions, func(one user.Session) bool { return one.Device == device }):
+		return cmp.Or(s.End(ctx, u, device, 0), err)
+	case sub == nil && err == nil:
+		return chat.E("end", chat.NotFound, "the user has no session, push subscription or webhook on this device", nil)
+	}
+	return err
 }

@@ -274,7 +274,7 @@ func (w *watcher) enforce(l *user.Login, status user.Status) bool {
 	switch {
 	case status == user.StatusRevoked:
 		w.sockets.SignOut(l.SessionID, w.deps.Now())
-	case l.Guest != (status == user.StatusGuest || l.Confined), l.Provisional:
+	case l.Guest != (status == user.StatusGuest && !l.Privileged || l.Confined), l.Provisional:
 		w.sockets.Reconnect(l, w.deps.Now())
 	default:
 		return true
@@ -293,7 +293,8 @@ func (w *watcher) closeRevokedWithoutLeader(ctx context.Context, logins []*user.
 		checks.SetLimit(suspectsInFlight * w.deps.RoundTrip.Overlap())
 		for i, l := range some {
 			lost := func(status user.Status) bool {
-				return status == user.StatusRevoked || status == user.StatusGuest && !l.Guest
+				converted := status == user.StatusGuest && !l.Guest && !l.Privileged
+				return status == user.StatusRevoked || converted
 			}
 			if ctx.Err() != nil || !slices.ContainsFunc(replicas, func(statuses []user.Status) bool { return lost(statuses[i]) }) {
 				continue

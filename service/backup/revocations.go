@@ -80,7 +80,7 @@ func (c *comparison) webhooks(context.Context) error {
 		if later[at].Settings.Types != w.Settings.Types {
 			err = c.revoke("an event type of "+what, webhook.Put{Name: w.Name, Settings: later[at].Settings})
 		}
-		if err == nil && later[at].Secret != w.Secret {
+		if err == nil && later[at].Secret != w.Secret && later[at].Revision != w.Revision { // sealing it again is no revision
 			err = c.revoke("the secret of "+what, webhook.Rotate{Name: w.Name, Secret: later[at].Secret})
 		}
 	}

@@ -105,6 +105,7 @@ func (w *testCluster) start() {
 			defer w.mu.Unlock()
 			return w.active[u]
 		},
+		Secret: testSecret,
 		Router: w, Sender: w, Post: w.post, Follow: w.follow, Logger: slog.New(slog.NewTextHandler(logWriter{w}, &slog.HandlerOptions{Level: slog.LevelWarn})),
 	}
 	if w.change != nil {

@@ -70,6 +70,9 @@ func (e emailer) readState(t *task) (s emailState, err error) {
 	if s.mailbox, err = user.ReadNoticeMailbox(v, uint32(t.group), t.user); err != nil {
 		return s, err
 	}
+	if e.Secret().Withdrawn(s.mailbox.AsVisitor().Signer) {
+		s.mailbox.Visitor = nil
+	}
 	s.mailbox.Language = cmp.Or(s.mailbox.Language, s.mailbox.AsVisitor().Language)
 	if s.items, s.sinceMS, err = user.ReadEmailDue(v, uint32(t.group), t.user); err != nil {
 		return s, err

@@ -165,13 +165,13 @@ func (w *Worker) read(g shard.GroupID, u chat.UserID) (s state, err error) {
 	}
 	s.index, s.revoked = v.Index(), revoked
 	for _, one := range all {
-		parsed, err := Parse(one.JSON)
+		parsed, err := Open(u, one, w.deps.Secret(), w.deps.Clock.Now())
 		switch {
 		case err != nil: // skip a subscription written by a newer version
 		case parsed.Kind == Hook && !parsed.Notices:
 			s.hooks = append(s.hooks, one.Device)
-		default:
-			s.targets = append(s.targets, target{parsed, one.Device, one.JSON, one.SetMS})
+		case parsed.State == Active:
+			s.targets = append(s.targets, target{parsed.Target, one.Device, one.JSON, one.SetMS})
 		}
 	}
 	if err := s.readPreferences(v, g, u, w.deps.Clock); err != nil {

@@ -30,10 +30,7 @@ func creatorOf(t user.Target) (c creator) {
 
 // EncodeFor returns the stored form of a subscription that is revoked together with the given caller's credential.
 func (t Target) EncodeFor(who auth.Principal) ([]byte, error) {
-	return encode(struct {
-		Target
-		creator
-	}{t, creator{&who.Epoch}})
+	return encode(stored{Target: t, creator: creator{&who.Epoch}})
 }
 
 // Revoked reports whether a stored subscription of the given user must no longer receive anything.

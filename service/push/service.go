@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/clustertime"
@@ -25,6 +26,7 @@ type Deps struct {
 	Router  Router
 	Active  func(g shard.GroupID, u chat.UserID) []chat.DeviceID // returns the devices on which the user is active
 	Follow  func(u chat.UserID, moved func()) (stop func())      // subscribes to changes of a user's conversation list
+	Secret  func() *auth.HS256                                   // returns the current auth secret
 	Sender  Sender
 	Post    func(ctx context.Context, t *Target, body []byte) Outcome // sends a webhook request
 	Logger  *slog.Logger

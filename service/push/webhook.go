@@ -25,7 +25,8 @@ const (
 	hookBytes    = 256 << 10
 	hookPause    = 100 * time.Millisecond // delay between deliveries, so that new entries are batched
 	hookRetry    = time.Second
-	hookLook     = time.Minute // interval for checking that the webhook exists and this node still serves it
+	hookLook     = time.Minute     // interval for checking that the webhook exists and this node still serves it
+	hookHeld     = 5 * time.Second // interval for checking whether a webhook is active again
 	hookPatience = 3 * 24 * time.Hour
 	clockSkew    = 5 * time.Second // assumed maximum clock skew between nodes
 
@@ -33,7 +34,7 @@ const (
 	postsMax = 64     // maximum number of concurrent webhook requests
 )
 
-var errHookRemoved = errors.New("the webhook was removed or revoked, or another node now serves it")
+var errHookRemoved = errors.New("the webhook was removed, revoked or paused, or another node now serves it")
 
 // hookID identifies a webhook.
 type hookID struct {
@@ -46,6 +47,7 @@ type hook struct {
 	target
 	id      hookID
 	group   shard.GroupID
+	held    bool // its [State] is not active; it keeps its cursors
 	cursors map[chat.ConvID]chat.Seq
 	known   map[shard.GroupID]uint64      // the log index up to which each Raft group has been read
 	rows    map[chat.ConvID]reads.FeedRow // conversations with entries that have not been delivered yet
@@ -152,7 +154,7 @@ func (w *Worker) readHook(h *hook) (there bool, err error) {
 	if err != nil || at < 0 {
 		return false, err
 	}
-	t, err := Parse(all[at].JSON)
+	t, err := Open(h.id.user, all[at], w.deps.Secret(), w.deps.Clock.Now())
 	if err != nil || t.Kind != Hook || t.Notices {
 		return false, err
 	}
@@ -161,7 +163,7 @@ func (w *Worker) readHook(h *hook) (there bool, err error) {
 		clear(h.late)
 		clear(h.narrowed)
 	}
-	h.target = target{t, h.id.device, all[at].JSON, all[at].SetMS}
+	h.target, h.held = target{t.Target, h.id.device, all[at].JSON, all[at].SetMS}, t.State != Active
 	if h.cursors == nil {
 		h.cursors, err = user.ReadHookCursors(v, uint32(h.group), h.id.user, h.id.device)
 	}
@@ -171,6 +173,9 @@ func (w *Worker) readHook(h *hook) (there bool, err error) {
 // deliver posts all undelivered entries to a webhook and returns when to run again. A conversation that cannot be read or is
 // rejected does not block the others.
 func (w *Worker) deliver(ctx context.Context, h *hook) time.Duration {
+	if h.held {
+		return hookHeld
+	}
 	if rest := max(w.posts.Rests(h.Host()), time.Until(h.rest.until)); rest > 0 {
 		return min(rest, hookLook)
 	}
@@ -256,7 +261,7 @@ func (w *Worker) deliverPage(ctx context.Context, h *hook, id chat.ConvID, after
 	if err != nil || len(p.Entries) == 0 {
 		return after, Outcome{}, err
 	}
-	if there, err := w.readHook(h); err != nil || !there { // delivering a backlog can take much longer than a revocation may
+	if there, err := w.readHook(h); err != nil || !there || h.held { // delivering a backlog can take much longer than a revocation may
 		return after, Outcome{}, errHookRemoved
 	}
 	last := p.Entries[len(p.Entries)-1].Seq

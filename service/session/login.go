@@ -57,14 +57,15 @@ func (s *Session) enter(who auth.Principal, device chat.DeviceID, now time.Time)
 		s.login = user.NewLogin(id)
 	case who.Epoch != 0: // lasts until [Registry.SignOut], regardless of the token's expiry
 		s.login, who.Expires = user.NewLogin(id), s.deps.Clock.At(now).Add(sessionMax)
-	case !who.Admin || !who.Secret:
+	case !who.IsOperator():
 		s.login = user.NewLogin(user.TokenCredential(who.User, who.Identity))
 	}
 	s.login.Guest, s.login.Provisional, s.login.Confined = who.Guest, who.Provisional, who.Confined
+	s.login.Privileged = who.Admin || who.Roles != 0
 	s.mu.Lock()
 	entered := s.state == fresh
 	if entered {
-		s.state, s.who, s.device = live, who, device
+		s.state, s.who, s.device, s.signer = live, who, device, who.Signer
 		s.presence.member = s.deps.Presence.Join(who.User, s.presence.deviceOf(&who, device))
 	}
 	s.mu.Unlock()
@@ -74,7 +75,7 @@ func (s *Session) enter(who auth.Principal, device chat.DeviceID, now time.Time)
 	if replaced := s.deps.Registry.register(deviceKey{who.User, device}, s); replaced != nil {
 		replaced.End(chat.Replaced, "this connection was replaced by a newer connection from the same device", 0, now)
 	}
-	return true
+	return !s.endIfWithdrawn(0, now) // the secret may have been replaced since the token was verified
 }
 
 // renew replaces the session's token with a new one, so that the connection stays open when the old token expires.
@@ -91,12 +92,30 @@ func (s *Session) renew(req *wire.HelloRequest, now time.Time) {
 		s.refuse(req.Ref, err)
 		return
 	}
+	s.mu.Lock()
+	s.signer = who.Signer
 	if who.Epoch == 0 || who.IsApp() || who.Restricted { // otherwise the connection does not expire with its token
-		s.mu.Lock()
 		s.who.Expires = who.Expires
-		s.mu.Unlock()
 	}
-	s.reply(s.welcome(req.Ref, now))
+	s.mu.Unlock()
+	if !s.endIfWithdrawn(0, now) {
+		s.reply(s.welcome(req.Ref, now))
+	}
+}
+
+// endIfWithdrawn ends a registered session if the auth secret that signed its latest token is no longer accepted. That applies to an
+// account's session too, because the holder of a leaked secret can sign a token for any session.
+func (s *Session) endIfWithdrawn(wait time.Duration, now time.Time) (ended bool) {
+	s.mu.Lock()
+	signer := s.signer
+	s.mu.Unlock()
+	secret := s.deps.Registry.secret.Load()
+	if secret == nil || !secret.Withdrawn(signer) {
+		return false
+	}
+	code, msg, _ := wire.Explain(auth.ErrWithdrawn)
+	s.End(code, msg, wait, now)
+	return true
 }
 
 // sameCaller reports whether two tokens grant the same access to conversations.

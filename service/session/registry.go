@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/wire"
@@ -18,7 +19,8 @@ type Registry struct {
 	sessions map[deviceKey]*Session
 	returns  returns
 
-	connections atomic.Uint64 // the number of connections since the node started
+	connections atomic.Uint64              // the number of connections since the node started
+	secret      atomic.Pointer[auth.HS256] // see [Registry.UseSecret]
 }
 
 type deviceKey struct {
@@ -115,12 +117,26 @@ const (
 	endAllMax  = time.Second
 )
 
+// UseSecret ends the sessions whose tokens the given auth secrets no longer accept, and any such session that begins later.
+func (r *Registry) UseSecret(secret *auth.HS256, now time.Time) {
+	r.secret.Store(secret)
+	ended := 0
+	for _, s := range r.all() {
+		if s.endIfWithdrawn(time.Duration(ended)*endAllStep%endAllMax, now) {
+			ended++
+		}
+	}
+}
+
+func (r *Registry) all() []*Session {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return slices.Collect(maps.Values(r.sessions))
+}
+
 // EndAll ends all authenticated sessions.
 func (r *Registry) EndAll(code chat.Code, msg string, now time.Time) {
-	r.mu.Lock()
-	all := slices.Collect(maps.Values(r.sessions))
-	r.mu.Unlock()
-	for i, s := range all {
+	for i, s := range r.all() {
 		s.End(code, msg, time.Duration(i)*endAllStep%endAllMax, now)
 	}
 }

@@ -39,6 +39,7 @@ type Session struct {
 	mu     sync.Mutex // guards the following fields; a tail's lock may be acquired while it is held
 	state  state
 	who    auth.Principal
+	signer string // the [auth.Principal.Signer] of the latest token
 	device chat.DeviceID
 	end    *Ending
 

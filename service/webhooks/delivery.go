@@ -3,6 +3,7 @@ package webhooks
 import (
 	"cmp"
 	"context"
+	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -28,7 +29,8 @@ const (
 type delivery struct {
 	deps    *Deps
 	metrics *metrics
-	hook    webhook.Webhook // as it was when the delivery started; read-only
+	hook    webhook.Webhook // as it was when the delivery started, with unsealed secrets; read-only
+	held    error           // why the auth secret keeps it from delivering, or nil
 	changed wake.Signal     // there is something to save
 	cancel  context.CancelFunc
 	running sync.WaitGroup
@@ -43,7 +45,8 @@ type delivery struct {
 }
 
 func startDelivery(ctx context.Context, deps *Deps, m *metrics, hook webhook.Webhook) *delivery {
-	d := &delivery{deps: deps, metrics: m, hook: hook, changed: wake.New(), offsets: slices.Clone(hook.Offsets), failures: make(map[int]webhook.Failure)}
+	d := &delivery{deps: deps, metrics: m, changed: wake.New(), offsets: slices.Clone(hook.Offsets), failures: make(map[int]webhook.Failure)}
+	d.hook, d.held = unseal(hook, deps.Secret())
 	for _, f := range hook.Failures {
 		d.failures[f.Lane] = f
 	}
@@ -52,8 +55,8 @@ func startDelivery(ctx context.Context, deps *Deps, m *metrics, hook webhook.Web
 		first, last := hook.Settings.LaneSlots(n)
 		switch {
 		case slices.ContainsFunc(hook.Failures, func(f webhook.Failure) bool { return f.Lane == n && f.Stopped }):
-		case deps.Paused != nil:
-			d.failed(n, deps.Paused, false)
+		case d.held != nil || deps.Paused != nil:
+			d.failed(n, cmp.Or(d.held, deps.Paused), false)
 		default:
 			l := &lane{delivery: d, number: n, cursor: changestream.Cursor{Cluster: deps.Cluster, First: first, Offsets: slices.Clone(hook.Offsets[first : last+1])}}
 			d.running.Go(func() { l.run(ctx) })
@@ -62,6 +65,12 @@ func startDelivery(ctx context.Context, deps *Deps, m *metrics, hook webhook.Web
 	d.running.Go(func() { d.keepSaving(ctx) })
 	d.running.Go(func() { d.keepMeasuring(ctx) })
 	return d
+}
+
+// serves reports whether the delivery is still right for a stored webhook.
+func (d *delivery) serves(stored webhook.Webhook) bool {
+	_, held := unseal(stored, d.deps.Secret())
+	return stored.ID == d.hook.ID && stored.Revision == d.hook.Revision && errors.Is(held, d.held)
 }
 
 // stop ends the lanes, and saves their progress so that the next delivery repeats as little as possible.
@@ -166,7 +175,7 @@ func (d *delivery) keepMeasuring(ctx context.Context) {
 		d.mu.Lock()
 		cursor, stopped := changestream.Cursor{Offsets: slices.Clone(d.offsets)}, 0
 		for _, f := range d.failures {
-			if f.Stopped {
+			if needsOperator(f) {
 				stopped++
 			}
 		}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/changes"
@@ -51,12 +52,16 @@ func TestLaneReportsPermanentReadErrors(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	secret, err := auth.NewHS256([]byte("an auth secret of 26 bytes"), "")
+	if err != nil {
+		t.Fatal(err)
+	}
 	for code, want := range map[chat.Code]string{chat.Unavailable: "", chat.Corrupt: "cannot read the change stream: the index is unreadable"} {
 		synctest.Test(t, func(t *testing.T) {
 			cluster := &unreadable{placement: placement, code: code}
 			stream := changestream.New(cluster, func(func(shard.GroupID)) func() { return func() {} })
 			defer stream.Close()
-			deps := &Deps{Cluster: "c-1", Stream: stream, Router: cluster, Logger: slog.New(slog.DiscardHandler)}
+			deps := &Deps{Cluster: "c-1", Stream: stream, Router: cluster, Logger: slog.New(slog.DiscardHandler), Secret: func() *auth.HS256 { return secret }}
 			hook := webhook.Webhook{Name: "archive", Settings: webhook.Settings{Lanes: 1}, Offsets: make([]changes.Offset, shard.Slots)}
 			d := startDelivery(t.Context(), deps, newMetrics(prometheus.NewRegistry()), hook)
 			synctest.Wait()

@@ -33,6 +33,7 @@ const (
 // Router reaches the Raft groups. [router.Router] implements it.
 type Router interface {
 	router.GroupReader
+	Level() fsm.Level
 	ProposeWait(ctx context.Context, key string, cmd []byte) (fsm.Result, error)
 }
 
@@ -74,9 +75,27 @@ func (s Settings) parse() (webhook.Settings, error) {
 // Manager creates, changes and lists cluster webhooks.
 type Manager struct {
 	Secret func() *auth.HS256 // returns the current auth secret
+	Signer string             // the [auth.Principal.Signer] of the operator who makes a change
 	Router Router
 	Stream *changestream.Stream
 	Clock  *clustertime.Clock // nil means the system clock
+}
+
+// signer returns the [webhook.Webhook.Signer] of a change.
+func (m Manager) signer() string {
+	if m.Router.Level() < fsm.Level10 {
+		return ""
+	}
+	secret := m.Secret()
+	return secret.Adopt(cmp.Or(m.Signer, secret.Fingerprint()))
+}
+
+// seal returns the stored form of a webhook's secret.
+func (m Manager) seal(name, secret string) string {
+	if m.Router.Level() < fsm.Level10 {
+		return secret
+	}
+	return m.Secret().SealStored(secretPurpose(name), secret)
 }
 
 func (m Manager) check(name string) error {
@@ -115,7 +134,8 @@ func (m Manager) Put(ctx context.Context, name string, s Settings) (secret strin
 		return "", err
 	}
 	once, seed := router.Seeded(ctx, m.Secret(), fmt.Sprintf("webhook %q %q %q %d %d", name, s.URL, s.Types, s.Lanes, s.MaxBatch))
-	c := webhook.Put{Name: name, ID: rand.Uint64(), Secret: webhooksig.SecretOf(seed)}
+	secret = webhooksig.SecretOf(seed)
+	c := webhook.Put{Name: name, ID: rand.Uint64(), Secret: m.seal(name, secret), Signer: m.signer()}
 	if c.Settings, err = s.parse(); err != nil {
 		return "", err
 	}
@@ -137,7 +157,7 @@ func (m Manager) Put(ctx context.Context, name string, s Settings) (secret strin
 	if err != nil || len(res.Data) == 0 {
 		return "", err
 	}
-	return c.Secret, nil
+	return secret, nil
 }
 
 // Delete deletes a webhook, and reports whether it existed.
@@ -164,7 +184,7 @@ func (m Manager) RotateSecret(ctx context.Context, name, secret string, overlap 
 	} else if _, err := webhooksig.New(secret); err != nil {
 		return "", invalid("%v", err)
 	}
-	_, err := propose(ctx, m.Router, name, webhook.Rotate{Name: name, Secret: secret, OverlapMS: overlap.Milliseconds()})
+	_, err := propose(ctx, m.Router, name, webhook.Rotate{Name: name, Secret: m.seal(name, secret), OverlapMS: overlap.Milliseconds()})
 	return secret, err
 }
 
@@ -174,7 +194,7 @@ func (m Manager) Resume(ctx context.Context, name string, skipBacklog bool) erro
 	if err := m.check(name); err != nil {
 		return err
 	}
-	c := webhook.Resume{Name: name}
+	c := webhook.Resume{Name: name, Signer: m.signer()}
 	if skipBacklog {
 		now, err := m.Stream.Start(ctx, changestream.AllSlots())
 		if err != nil {
@@ -251,8 +271,8 @@ func statusOf(w *webhook.Webhook, now time.Time) Status {
 		s.OldSecretEndMS = w.OldSecretEndMS
 	}
 	for _, f := range w.Failures {
-		s.Failures = append(s.Failures, Failure{Lane: f.Lane, Stopped: f.Stopped, SinceMS: f.SinceMS, Error: f.Error, Event: eventIn(f.Error)})
-		if f.Stopped {
+		s.Failures = append(s.Failures, Failure{Lane: f.Lane, Stopped: needsOperator(f), SinceMS: f.SinceMS, Error: f.Error, Event: eventIn(f.Error)})
+		if needsOperator(f) {
 			s.State = Stopped
 		} else if s.State == Active {
 			s.State = Failing

@@ -9,6 +9,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/webhook"
 	"github.com/chatnode/chatnode/internal/clustertime"
@@ -22,7 +23,8 @@ const reloadRetry = time.Second
 // Deps are the dependencies of a [Sender].
 type Deps struct {
 	Cluster     string
-	Paused      error // if not nil, nothing is sent, and this is the reason that the lanes report
+	Paused      error              // if not nil, nothing is sent, and this is the reason that the lanes report
+	Secret      func() *auth.HS256 // returns the current auth secret
 	Stream      *changestream.Stream
 	Router      Router
 	Client      *http.Client
@@ -54,6 +56,9 @@ func NewSender(deps Deps) *Sender {
 
 // LeaderChanged tells the Sender that this node has gained or lost the leadership of a Raft group. It does not block.
 func (s *Sender) LeaderChanged() { s.wake.Notify() }
+
+// SecretChanged tells the Sender that the auth secrets have changed. It does not block.
+func (s *Sender) SecretChanged() { s.wake.Notify() }
 
 // Sink returns the receiver for the events of a Raft group that this node leads.
 func (s *Sender) Sink(g shard.GroupID) webhook.Sink { return groupSink{s, g} }
@@ -105,12 +110,12 @@ func (s *Sender) reload(ctx context.Context) error {
 	return err
 }
 
-// stopOutdated stops each delivery whose webhook is not among the given ones in the same revision, and reports whether there was any.
+// stopOutdated stops each delivery that serves none of the given webhooks, and reports whether there was any.
 func (s *Sender) stopOutdated(ctx context.Context, stored map[string]webhook.Webhook) (stopped bool) {
 	var stopping sync.WaitGroup
 	defer stopping.Wait()
 	for name, d := range s.deliveries {
-		if hook, ok := stored[name]; !ok || hook.ID != d.hook.ID || hook.Revision != d.hook.Revision {
+		if hook, ok := stored[name]; !ok || !d.serves(hook) {
 			stopping.Go(func() { d.stop(ctx) })
 			delete(s.deliveries, name)
 			stopped = true

@@ -78,6 +78,7 @@ var commandGuards = map[string]string{
 		BulkDue, RingDue, EmailDue, Emailed, EmailCursor, QueueEmail, DequeueEmail, SaveEmailUsage, ExpireSignIns,
 		LinksRevoked, HookCursor, EndOrder, EndSync, BeginCheck, EndCheck, IndexSenders, BackfillAuthors, Reclaim,
 		UseListIndex, TrackLists, SettleLists, RestLists, UpdateListIndex, ClaimScheduled, SettleScheduled, LeaveUserGroups,
+		ResealFactor, AmendTarget, AdoptVisitorAddress, ResealWebhook,
 		HostCall, RenewCall, ExpireCall`,
 }
 

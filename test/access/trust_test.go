@@ -53,7 +53,7 @@ key-revoked          -     .       -      -      -      -    -    app  .       .
 const secretTable = `
                      token refresh socket cookie signed push hook   jwt notices reset verify invite incoming invitation botkey scheduled ticket
 
-secret-replaced      -     -       rotate -      -      -    rotate -   rotate  -     -      rotate rotate   -          rotate rotate    -
+secret-replaced      -     -       -      -      -      -    -      -   rotate  -     -      rotate rotate   -          rotate rotate    -
 `
 
 var keptBecause = map[string]string{
@@ -66,7 +66,7 @@ var keptBecause = map[string]string{
 	"back":   "it was only suspended, and the user has access again",
 	"inert":  "an address receives nothing until the user signs in again",
 	"outage": "an outage of the provider says nothing about the user, and it gives the user no messages",
-	"rotate": "the secret does not sign it, and the server cannot tell a leak from the last step of a planned rotation",
+	"rotate": "the secret does not sign it, and it belongs to a user or a conversation, whom the operator must review after a leak",
 }
 
 // trustCommands lists every command of the user state machine by whether it ends trust.
@@ -82,6 +82,8 @@ var trustCommands = map[string]string{
 		Due, BulkDue, RingDue, Pushed, PushCursor, HookCursor, EmailDue, Emailed, EmailCursor, QueueEmail, DequeueEmail, SaveEmailUsage`,
 	"it sets up a visitor's notices, whose end TestVisitorAddressEndsWithTrust in service/account tests": `SetVisitorAddress`,
 	"it changes how the user signs in, which the package sso tests":                                      `LinkIdentity, UnlinkIdentity, SetApproval, SetExempt`,
+
+	"it follows a change of the auth secret, which test/e2e/secrets tests": `ResealFactor, AmendTarget, AdoptVisitorAddress`,
 
 	"it is a step of SCIM, which ends trust with SetActive": `SetRecord, EndOrder, ChangeGroup, MapGroup, EndSync`,
 	"it neither grants nor ends access to an existing account": `

@@ -107,6 +107,7 @@ var rows = []row{
 	{path: "service/linkpreview", rank: 41},
 	{path: "service/beforesend", rank: 41},
 	{path: "service/webhooks", rank: 41},
+	{path: "service/reseal", rank: 42},
 	{path: "node/fdbudget", rank: 41},
 	{path: "node/frontends", rank: 41},
 	{path: "node/health", rank: 41},

@@ -29,6 +29,8 @@ var staysWithTheNode = map[string]string{
 	files.DefaultDir: "a recovered cluster needs the attachments in the same place",
 	"ballast":        "only reserves disk space",
 	node.RunFile:     "describes the process, and each start replaces it",
+
+	datadir.StorageKeysFile: "belongs to the node's auth secrets, and opens the secrets in an older backup",
 }
 
 // TestAbandonLeavesNothingOfTheCluster runs a node with every feature that writes to the data directory, and then abandons its cluster. Each

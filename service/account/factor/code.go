@@ -34,6 +34,9 @@ const (
 
 var recoveryEncoding = base32.NewEncoding("0123456789abcdefghjkmnpqrstvwxyz")
 
+// SealingPurpose binds the stored secret of an authenticator app to its factor ID.
+func SealingPurpose(id string) string { return "authenticator " + id }
+
 // DescribeTOTP returns what an authenticator app needs to generate the codes of a secret.
 func DescribeTOTP(issuer string, u chat.UserID, secret []byte) (*twofactor.TOTPSetup, error) {
 	label := func(name string) string {

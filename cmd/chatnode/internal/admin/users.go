@@ -393,13 +393,17 @@ func (a *app) userSessionsCommand() *cobra.Command {
 	var end string
 	cmd := &cobra.Command{
 		Use:   "sessions USER",
-		Short: "List or revoke a user's sessions or a bot's API keys",
+		Short: "List or revoke a user's sessions, API keys and subscriptions",
+		Long: `List or revoke a user's sessions, or a bot's API keys.
+
+If the user has push subscriptions or webhooks, a second table lists them. One
+that is not active receives nothing until its owner registers it again.`,
 		Example: `  chatnode user sessions bob
   chatnode user sessions bob --revoke DEVICE`,
 		Args: cobra.ExactArgs(1),
 	}
 	cli.AliasFlags(cmd.Flags(), map[string]string{"end": "revoke"})
-	cmd.Flags().StringVar(&end, "revoke", "", "revoke the session or API key with this ID (the DEVICE column of the list)")
+	cmd.Flags().StringVar(&end, "revoke", "", "revoke the session, API key or subscription with this ID (the DEVICE column)")
 	return a.WithClient(cmd, func(ctx context.Context, c *adminclient.Client, args []string) error {
 		if end != "" {
 			req := admin.UserRequest{User: chat.UserID(args[0]), Device: end}
@@ -414,6 +418,22 @@ func (a *app) userSessionsCommand() *cobra.Command {
 			opened := time.UnixMilli(s.OpenedMS).Format(time.DateTime)
 			rows = append(rows, []string{string(s.Device), cli.OrDash(s.Name), opened, cli.OrDash(strings.Join(s.Scopes, ","))})
 		}
-		return cli.Table(a.Stdout, rows...)
+		if err := cli.Table(a.Stdout, rows...); err != nil || len(answer.Subscriptions) == 0 {
+			return err
+		}
+		fmt.Fprintln(a.Stdout)
+		return cli.Table(a.Stdout, subscriptionRows(answer.Subscriptions)...)
 	})
+}
+
+func subscriptionRows(all []admin.SubscriptionAnswer) [][]string {
+	rows := [][]string{{"DEVICE", "SUBSCRIPTION", "HOST", "STATE", "SINCE", "EXPIRES"}}
+	for _, s := range all {
+		expires := "-"
+		if s.ExpiresMS != 0 {
+			expires = time.UnixMilli(s.ExpiresMS).Format(time.DateOnly)
+		}
+		rows = append(rows, []string{string(s.Device), s.Kind, cli.OrDash(s.Host), string(s.State), time.UnixMilli(s.SetMS).Format(time.DateTime), expires})
+	}
+	return rows
 }

@@ -32,6 +32,7 @@ const byReason = {
   second_factor_setup_required: () => t("error.secondFactorSetupRequired"),
   second_factor_no_quorum: () => t("error.secondFactorNoQuorum"),
   wrong_code: () => t("error.wrongCode"),
+  authenticator_unreadable: () => t("error.authenticatorUnreadable"),
   code_used: () => t("error.codeUsed"),
   too_many_codes: ({ until }) => t("error.tooManyCodes", { time: clock(Math.ceil(until / 60_000) * 60_000) }),
   passkey_rejected: () => t("error.passkeyRejected"),
