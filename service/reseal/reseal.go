@@ -202,7 +202,8 @@ func (s *scan) readTargets(r fsm.Reader, group uint32, a *user.Account, now time
 		if c, needed := sub.Resealing(a, s.secret, now); needed {
 			s.pending = append(s.pending, c)
 		}
-		switch what := fmt.Sprintf("the webhook %s of %s", row.Device, a.User); {
+		what := fmt.Sprintf("the webhook %s of %s", row.Device, a.User)
+		switch {
 		case sub.Kind != push.Hook || push.Revoked(row, &owner): // devices register again by themselves
 		case sub.State == push.Unreadable:
 			s.unreadable(what)

@@ -82,7 +82,8 @@ func (s *Setup) connect(token string) map[string]context.Context {
 		s.must(err)
 		req.Header = header
 		resp, err := http.DefaultClient.Do(req) //nolint:bodyclose // watch closes it
-		if s.must(err); resp.StatusCode != http.StatusOK {
+		s.must(err)
+		if resp.StatusCode != http.StatusOK {
 			s.t.Fatalf("%s: %s", path, resp.Status)
 		}
 		watch(path, resp.Body, func() { _, _ = io.Copy(io.Discard, resp.Body) })
