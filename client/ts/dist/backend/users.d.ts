@@ -105,7 +105,7 @@ export declare class Users {
     }): Promise<FeedPage>;
     /** Returns a user's public profile. */
     profile(user: string): Promise<Profile>;
-    /** Replaces a user's display name, description and avatar URL. The custom data changes only if `data` is given. Requires the `secret` option. */
+    /** Changes the given fields of a user's profile, and keeps the others. An empty string clears a field. Requires the `secret` option. */
     setProfile(user: string, profile: Pick<Profile, "name" | "about" | "avatar" | "data">): Promise<void>;
     /** Replaces only the custom data of a user's profile. An empty object removes it. Requires the `secret` option. */
     setProfileData(user: string, data: Data): Promise<void>;

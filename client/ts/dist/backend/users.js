@@ -96,7 +96,7 @@ export class Users {
     async profile(user) {
         return this.api.request("GET", path `/v1/users/${user}`);
     }
-    /** Replaces a user's display name, description and avatar URL. The custom data changes only if `data` is given. Requires the `secret` option. */
+    /** Changes the given fields of a user's profile, and keeps the others. An empty string clears a field. Requires the `secret` option. */
     async setProfile(user, profile) {
         const { name, about, avatar, data } = profile;
         await this.api.request("PUT", "/v1/profile", { body: { name, about, avatar, data }, user, idempotent: true });
