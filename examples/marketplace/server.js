@@ -57,7 +57,7 @@ async function beforeSend(request) {
 /** @type {Record<string, (url: URL, request: import("node:http").IncomingMessage) => unknown>} */
 const routes = {
   // The token allows reading and writing in the user's conversations, and nothing else.
-  "POST /api/token": async (url) => ({ token: await backend.token(signedIn(url), { can: ["read", "send"], ttl: 600 }) }),
+  "POST /api/token": async (url) => ({ token: await backend.token(signedIn(url), { can: ["read", "send"], confined: true, ttl: 600 }) }),
   "POST /api/conversation": (url) => openConversation(signedIn(url), url.searchParams.get("buyer") ?? signedIn(url)),
   "GET /api/inquiries": () => inquiries(),
   "POST /webhooks/before-send": (_, request) => beforeSend(request),

@@ -15,6 +15,7 @@ test("tokens can be restricted", async (t) => {
   assert.equal((await chat.ready()).user, user);
   await assert.rejects(chat.create({ kind: "group" }), { code: "forbidden" });
   await assert.rejects(backend.token(user, { can: ["write"] }), /list of these permissions/);
+  for (const options of [{ confine: true }, { scopes: ["read"] }, ["read"]]) await assert.rejects(backend.token(user, options), /has no option/);
   await assert.rejects(backend.token("no spaces"), /user ID/);
   assert.ok(!inspect(backend, { depth: 9 }).includes(secret));
 });

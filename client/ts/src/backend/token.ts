@@ -37,7 +37,10 @@ export class Signer {
     this.#key = crypto.subtle.importKey("raw", key, { name: "HMAC", hash: "SHA-256" }, false, ["sign"]);
   }
 
-  async sign(user: string, { ttl = 3600, can, confined, device }: TokenOptions, scope?: string): Promise<string> {
+  async sign(user: string, { ttl = 3600, can, confined, device, ...unknown }: TokenOptions, scope?: string): Promise<string> {
+    // Ignoring a misspelled restriction would sign an unrestricted token.
+    const [misspelled] = Object.keys(unknown);
+    if (misspelled) throw new ChatError("invalid", `a token has no option ${misspelled}: use ttl, can, confined or device`);
     if (typeof user !== "string" || !userID.test(user)) {
       throw new ChatError("invalid", "the user ID must be a string of 1 to 120 printable ASCII characters, without spaces or any of \" # % , / ? \\ ~");
     }

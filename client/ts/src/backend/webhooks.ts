@@ -49,8 +49,8 @@ export class Webhooks {
   constructor(private readonly api: Requester) {}
 
   /**
-   * Creates a webhook that receives the entries committed from now on, and returns its signing secret. If the webhook exists, it replaces
-   * the settings and returns undefined. If the response with the secret was lost, call {@link rotateSecret}.
+   * Creates a webhook that receives the entries committed from now on, and returns its signing secret. If the webhook exists, it changes
+   * only the given settings, and returns undefined. If the response with the secret was lost, call {@link rotateSecret}.
    */
   async put(name: string, settings: WebhookSettings): Promise<string | undefined> {
     return (await this.api.request<{ secret?: string }>("PUT", path`/v1/admin/webhooks/${name}`, { body: settings }).catch(explainOldServer)).secret;
