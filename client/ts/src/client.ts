@@ -112,7 +112,8 @@ export class Client<S extends Sealer = Sealer> {
     };
     this.requests = new Requests(write, requestWithin);
     const discarded = (message: Outgoing) => this.emit("discarded", message);
-    const args = [write, (message: Outgoing) => this.sent(message), storage, sendWithin, this.sealed, () => this.cluster, discarded] as const;
+    const sent = (message: Outgoing) => this.sent(message);
+    const args = [write, sent, storage, sendWithin, this.sealed, () => this.cluster, discarded, options.storeDecrypted] as const;
     this.outgoing = outbox?.(...args) ?? new Outbox(...args);
     const progressed = (gap: boolean) => {
       if (gap) this.gaps++;

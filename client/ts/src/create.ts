@@ -8,7 +8,7 @@ import type { Options } from "./options.js";
 import { withTimeout } from "./retry.js";
 import type { Sealer } from "./sealer.js";
 import { Cache, caches } from "./state/cache.js";
-import { devices, storesPlaintext } from "./state/device.js";
+import { devices } from "./state/device.js";
 import { FileOutbox } from "./state/file-outbox.js";
 import { tellTabs } from "./state/tabs.js";
 import { deleteUserData, FileOutboxStorage } from "./state/unsent-files.js";
@@ -44,7 +44,7 @@ const created = new WeakMap<Client, { options: ClientOptions; outbox: FileOutbox
  * ```
  */
 export function createClient<S extends Sealer = Sealer>(nodes: string | string[] | Nodes, options: ClientOptions<S>): Client<S> {
-  const outbox = new FileOutboxStorage(options.storage, (conv) => storesPlaintext(client, conv));
+  const outbox = new FileOutboxStorage(options.storage);
   const uploads = () => uploadsOf(client);
   const urls = nodes instanceof Nodes ? nodes : [nodes].flat().map(socketURL);
   const client: Client<S> = new Client(urls, options, (write, changed, _, ...rest) => new FileOutbox(uploads, write, changed, outbox, ...rest));

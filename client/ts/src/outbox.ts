@@ -84,6 +84,7 @@ export class Outbox {
     private readonly sealer: () => Promise<Sealer>,
     private readonly cluster: () => string | undefined,
     protected readonly discarded: (message: Outgoing) => void,
+    private readonly storeDecrypted?: boolean,
   ) {}
 
   /** Claims the stored messages of this outbox, so that no other tab takes them over. */
@@ -276,6 +277,7 @@ export class Outbox {
       item.unsaved = !saved;
       this.reportVolatile(item);
     };
+    if (isPrivate(item.message.conv) && !this.storeDecrypted) return void Promise.resolve(false).then(settle).then(done);
     // The message is sent even if the storage fails, as in a private window. A slow write may still succeed after the timeout.
     withTimeout(this.storage.set(item.key, row).then(() => settle(true)), storageWithin, "writing").catch(() => settle(false)).then(done, done);
   }

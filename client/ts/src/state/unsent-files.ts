@@ -26,12 +26,12 @@ export class FileOutboxStorage implements Storage {
   readonly written = new Set<string>();
   readonly #withUploads = new Set<string>();
   readonly #storage: Storage;
-  readonly #keeps: (conv: string | undefined) => boolean;
+  readonly #keeps: boolean;
   readonly #writes = new Map<string, Promise<unknown>>(); // the latest unfinished one for each key
 
-  constructor(storage: Storage | undefined, allowed: (conv: string | undefined) => boolean) {
+  constructor(storage: Storage | undefined) {
     this.#storage = storage ?? new MemoryStorage();
-    this.#keeps = (conv) => !!storage && allowed(conv);
+    this.#keeps = !!storage;
   }
 
   async get(key: string): Promise<unknown> {
@@ -40,9 +40,9 @@ export class FileOutboxStorage implements Storage {
 
   set(key: string, value: unknown): Promise<void> {
     const row = value as Row;
-    const { files, uploads, conv } = row.message;
+    const { files, uploads } = row.message;
     const write = async () => {
-      if (!this.#keeps(conv)) throw new Error("the client does not store this message");
+      if (!this.#keeps) throw new Error("the client has no storage");
       if (uploads) {
         this.#withUploads.add(key);
         await this.#storage.set(uploadsPrefix + key, { ...row, message: { ...row.message, files: undefined } });

@@ -39,11 +39,12 @@ function through(liar) {
 }
 
 /** Returns a device of a user, which has started unless `start` is false. The user's first device creates the user's keys. */
-export async function device(t, user, { store = new MemoryStorage(), storage, liar = {}, start = true, ...options } = {}) {
+export async function device(t, user, { store = new MemoryStorage(), storage, storeDecrypted, liar = {}, start = true, ...options } = {}) {
   const [nodes, token] = [new Nodes(urls), await tokenOf(user)];
   const session = { http: (method, path, body) => nodes.http(method, path, { token, body }) };
   liar.sent = [];
-  const chat = client(t, user, { token, storage, WebSocket: through(liar), sealed: (own) => Sealed.open(own, { store, session, ...options }) });
+  const open = (own) => Sealed.open(own, { store, session, ...options });
+  const chat = client(t, user, { token, storage, storeDecrypted, WebSocket: through(liar), sealed: open });
   const sealed = await chat.sealed();
   if (start) await sealed.start();
   return { user, chat, sealed, store, liar, session, token };

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { filesOf, inboxOf, MemoryStorage, privateID, timelineOf } from "../../dist/index.js";
 import { downloadSealed, Sealed } from "../../dist/sealed/index.js";
 import { shows, started, WatchedStorage } from "../stores.js";
-import { fresh, people } from "./people.js";
+import { device, fresh, people } from "./people.js";
 
 test("files are encrypted, and the storage gets no plaintext", async (t) => {
   const [bob] = await people(t, "bob");
@@ -26,4 +26,16 @@ test("files are encrypted, and the storage gets no plaintext", async (t) => {
   const { rows } = await shows(t, inboxOf(chat), (state) => state.rows[0]?.last?.seq === messages[1].seq);
   await storage.until("cache/inbox", (stored) => stored.includes(`"seq":${rows[0].last.seq}`));
   assert.doesNotMatch(JSON.stringify(written.mock.calls.map((call) => call.arguments)), /secret/);
+});
+
+test("a client from connect stores no plaintext either", async (t) => {
+  const [bob] = await people(t, "bob");
+  const storage = new MemoryStorage();
+  const written = t.mock.method(storage, "set");
+  const ann = await device(t, fresh("ann"), { storage });
+  await ann.chat.send({ conv: privateID(ann.user, bob.user), text: "secret text" });
+  await ann.chat.send({ to: bob.user, text: "public text" });
+  const stored = JSON.stringify(written.mock.calls.map((call) => call.arguments));
+  assert.match(stored, /public text/);
+  assert.doesNotMatch(stored, /secret/);
 });

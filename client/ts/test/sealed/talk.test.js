@@ -87,13 +87,13 @@ test("a message whose answer is lost is appended once, though the next page seal
   const [ann] = await people(t, "ann");
   const conv = await group(ann, []);
   const storage = new MemoryStorage();
-  const tab = await device(t, ann.user, { store: ann.store, storage });
+  const tab = await device(t, ann.user, { store: ann.store, storage, storeDecrypted: true });
   await new Promise((acknowledged) => {
     tab.liar.frame = (frame, { type }) => (type === "send" ? (acknowledged(), null) : frame);
     void tab.chat.send({ conv, text: "once" }).catch(() => {});
   });
   tab.chat.close();
-  const next = await device(t, ann.user, { store: ann.store, storage });
+  const next = await device(t, ann.user, { store: ann.store, storage, storeDecrypted: true });
   await until(next.chat, "outbox", () => next.liar.sent.some(({ type }) => type === "send") && !next.chat.outbox().length);
   assert.deepEqual(await texts(ann, conv), ["once"]);
 });
