@@ -4,6 +4,8 @@ import signal
 import subprocess
 import sys
 
+from conftest import backend
+
 PRELUDE = """
 import os, sys, threading, chatnode
 backend = chatnode.Backend(os.environ["CHATNODE_URL"], secret=os.environ["CHATNODE_AUTH_SECRET"])
@@ -31,14 +33,27 @@ with chatnode.ChatClient(os.environ["CHATNODE_URL"], token, user="bot") as chat:
         assert bot.communicate()[1].endswith("\nKeyboardInterrupt\n")
 
 
-def test_an_open_client_does_not_delay_the_exit() -> None:
+def test_a_script_delivers_its_last_message() -> None:
+    program = """
+chat = chatnode.ChatClient(os.environ["CHATNODE_URL"].replace("127.0.0.1", "localhost"), lambda: backend.token("bot"), user="bot")
+chat.conversations()
+chat.send("last-words", "goodbye")
+"""
+    backend.request("POST", "/v1/conversations", {"conv": "last-words", "kind": "group"}, user="bot")
+    with python(program) as script:
+        assert script.communicate()[1] == ""
+    assert "goodbye" in str(backend.request("GET", "/v1/conversations/last-words/messages", user="bot"))
+
+
+def test_an_open_client_does_not_delay_the_exit_after_ctrl_c() -> None:
     program = """
 chat = chatnode.ChatClient(os.environ["CHATNODE_URL"], threading.Event().wait, user="bot")
 chat.conversations()
 chat.send("tea", "hello")
+raise KeyboardInterrupt
 """
     with python(program) as script:
-        assert script.communicate()[1] == "the outbox has stopped with 1 unsent messages: canceled: the client is closed\n"
+        assert script.communicate(timeout=25)[1].endswith("the outbox has stopped with 1 unsent messages: canceled: the client is closed\n")
 
 
 def test_a_backend_survives_a_fork() -> None:

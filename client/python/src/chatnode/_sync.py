@@ -2,6 +2,7 @@
 
 import atexit
 import functools
+import sys
 from collections.abc import Awaitable, Callable, Generator, Sequence
 from typing import Any, Concatenate, Self
 
@@ -106,24 +107,24 @@ class ChatClient(_Facade[AsyncChatClient]):
     def _start(self, core: AsyncChatClient) -> Self:
         super().__init__(core, process_loop())
         self._loop.run(core.__aenter__)
-        atexit.register(self._abandon)
+        atexit.register(self._close_at_exit)
         return self
 
-    def _abandon(self) -> None:
-        """Lets a refresh of the session finish at the exit, and warns about unsent messages."""
+    def _close_at_exit(self) -> None:
+        """Closes the client like the end of a `with` block, which waits for the outbox unless Ctrl-C has ended the program."""
         if not self._loop.is_inherited:
-            self._loop.run(lambda: self._core.close(0))
+            self._loop.run(lambda: self._core.__aexit__(None, getattr(sys, "last_exc", None), None))
 
     def __enter__(self) -> Self:
         return self
 
     def __exit__(self, kind: object, failure: BaseException | None, traceback: object) -> None:
-        atexit.unregister(self._abandon)
+        atexit.unregister(self._close_at_exit)
         self._loop.run(lambda: self._core.__aexit__(kind, failure, traceback))
 
     def close(self, timeout: float = PATIENCE_SECONDS) -> None:
         """Ends all views, and waits up to `timeout` seconds for the outbox. Messages that are still unsent stay in the store."""
-        atexit.unregister(self._abandon)
+        atexit.unregister(self._close_at_exit)
         self._loop.run(lambda: self._core.close(timeout))
 
     @property
