@@ -100,7 +100,8 @@ export class Client {
         };
         this.requests = new Requests(write, requestWithin);
         const discarded = (message) => this.emit("discarded", message);
-        const args = [write, (message) => this.sent(message), storage, sendWithin, this.sealed, () => this.cluster, discarded];
+        const sent = (message) => this.sent(message);
+        const args = [write, sent, storage, sendWithin, this.sealed, () => this.cluster, discarded, options.storeDecrypted];
         this.outgoing = outbox?.(...args) ?? new Outbox(...args);
         const progressed = (gap) => {
             if (gap)

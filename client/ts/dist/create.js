@@ -6,7 +6,7 @@ import { uploadsOf } from "./media/uploads.js";
 import { Nodes } from "./nodes.js";
 import { withTimeout } from "./retry.js";
 import { Cache, caches } from "./state/cache.js";
-import { devices, storesPlaintext } from "./state/device.js";
+import { devices } from "./state/device.js";
 import { FileOutbox } from "./state/file-outbox.js";
 import { tellTabs } from "./state/tabs.js";
 import { deleteUserData, FileOutboxStorage } from "./state/unsent-files.js";
@@ -26,7 +26,7 @@ const created = new WeakMap();
  * ```
  */
 export function createClient(nodes, options) {
-    const outbox = new FileOutboxStorage(options.storage, (conv) => storesPlaintext(client, conv));
+    const outbox = new FileOutboxStorage(options.storage);
     const uploads = () => uploadsOf(client);
     const urls = nodes instanceof Nodes ? nodes : [nodes].flat().map(socketURL);
     const client = new Client(urls, options, (write, changed, _, ...rest) => new FileOutbox(uploads, write, changed, outbox, ...rest));

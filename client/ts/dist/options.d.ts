@@ -25,6 +25,8 @@ export interface Options<S extends Sealer = Sealer> {
     device?: string | null;
     /** Persists unsent messages and verified Merkle roots across restarts. By default they are kept only in memory. */
     storage?: Storage;
+    /** Also stores the unsent messages of encrypted conversations, in plaintext. By default, they are only in memory. */
+    storeDecrypted?: boolean;
     /** The WebSocket class to use instead of the global one, such as that of the `ws` package. */
     WebSocket?: SocketClass;
     /** The request timeout in milliseconds. The default is 60,000. */

@@ -47,6 +47,7 @@ export declare class Outbox {
     private readonly sealer;
     private readonly cluster;
     protected readonly discarded: (message: Outgoing) => void;
+    private readonly storeDecrypted?;
     protected readonly uploads: boolean;
     private lanes;
     protected failed: Item[];
@@ -58,7 +59,7 @@ export declare class Outbox {
     private error;
     private deadline;
     constructor(write: Write, changed: (message: Outgoing) => void, storage: Storage | undefined, within: number, // send timeout in ms
-    sealer: () => Promise<Sealer>, cluster: () => string | undefined, discarded: (message: Outgoing) => void);
+    sealer: () => Promise<Sealer>, cluster: () => string | undefined, discarded: (message: Outgoing) => void, storeDecrypted?: boolean | undefined);
     /** Claims the stored messages of this outbox, so that no other tab takes them over. */
     start(): void;
     /** Called when the client is stopped. */

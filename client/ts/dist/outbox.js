@@ -27,6 +27,7 @@ export class Outbox {
     sealer;
     cluster;
     discarded;
+    storeDecrypted;
     uploads = false; // whether messages may have files
     lanes = new Map();
     failed = [];
@@ -38,7 +39,7 @@ export class Outbox {
     error; // why new messages are rejected
     deadline;
     constructor(write, changed, storage, within, // send timeout in ms
-    sealer, cluster, discarded) {
+    sealer, cluster, discarded, storeDecrypted) {
         this.write = write;
         this.changed = changed;
         this.storage = storage;
@@ -46,6 +47,7 @@ export class Outbox {
         this.sealer = sealer;
         this.cluster = cluster;
         this.discarded = discarded;
+        this.storeDecrypted = storeDecrypted;
     }
     /** Claims the stored messages of this outbox, so that no other tab takes them over. */
     start() {
@@ -245,6 +247,8 @@ export class Outbox {
             item.unsaved = !saved;
             this.reportVolatile(item);
         };
+        if (isPrivate(item.message.conv) && !this.storeDecrypted)
+            return void Promise.resolve(false).then(settle).then(done);
         // The message is sent even if the storage fails, as in a private window. A slow write may still succeed after the timeout.
         withTimeout(this.storage.set(item.key, row).then(() => settle(true)), storageWithin, "writing").catch(() => settle(false)).then(done, done);
     }

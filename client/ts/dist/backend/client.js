@@ -26,7 +26,7 @@ const ownTokenLife = 300; // seconds
  * import { Backend } from "@chatnode/client/backend";
  *
  * const backend = new Backend("http://127.0.0.1:7400", { secret: process.env.CHATNODE_AUTH_SECRET });
- * const token = await backend.token("ann", { can: ["read", "send"] });
+ * const token = await backend.token("ann", { can: ["read", "send"], confined: true });
  * ```
  */
 export class Backend {

@@ -16,5 +16,5 @@ export declare class Signer {
     #private;
     private readonly audience;
     constructor(secret: string, audience: string | undefined);
-    sign(user: string, { ttl, can, confined, device }: TokenOptions, scope?: string): Promise<string>;
+    sign(user: string, { ttl, can, confined, device, ...unknown }: TokenOptions, scope?: string): Promise<string>;
 }

@@ -18,7 +18,11 @@ export class Signer {
             throw new ChatError("invalid", `the auth secret must be at least ${secretBytesMin} bytes long`);
         this.#key = crypto.subtle.importKey("raw", key, { name: "HMAC", hash: "SHA-256" }, false, ["sign"]);
     }
-    async sign(user, { ttl = 3600, can, confined, device }, scope) {
+    async sign(user, { ttl = 3600, can, confined, device, ...unknown }, scope) {
+        // Ignoring a misspelled restriction would sign an unrestricted token.
+        const [misspelled] = Object.keys(unknown);
+        if (misspelled)
+            throw new ChatError("invalid", `a token has no option ${misspelled}: use ttl, can, confined or device`);
         if (typeof user !== "string" || !userID.test(user)) {
             throw new ChatError("invalid", "the user ID must be a string of 1 to 120 printable ASCII characters, without spaces or any of \" # % , / ? \\ ~");
         }

@@ -63,8 +63,8 @@ export declare class Webhooks {
     private readonly api;
     constructor(api: Requester);
     /**
-     * Creates a webhook that receives the entries committed from now on, and returns its signing secret. If the webhook exists, it replaces
-     * the settings and returns undefined. If the response with the secret was lost, call {@link rotateSecret}.
+     * Creates a webhook that receives the entries committed from now on, and returns its signing secret. If the webhook exists, it changes
+     * only the given settings, and returns undefined. If the response with the secret was lost, call {@link rotateSecret}.
      */
     put(name: string, settings: WebhookSettings): Promise<string | undefined>;
     /** Returns all webhooks, sorted by name. */

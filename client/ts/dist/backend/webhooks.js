@@ -7,8 +7,8 @@ export class Webhooks {
         this.api = api;
     }
     /**
-     * Creates a webhook that receives the entries committed from now on, and returns its signing secret. If the webhook exists, it replaces
-     * the settings and returns undefined. If the response with the secret was lost, call {@link rotateSecret}.
+     * Creates a webhook that receives the entries committed from now on, and returns its signing secret. If the webhook exists, it changes
+     * only the given settings, and returns undefined. If the response with the secret was lost, call {@link rotateSecret}.
      */
     async put(name, settings) {
         return (await this.api.request("PUT", path `/v1/admin/webhooks/${name}`, { body: settings }).catch(explainOldServer)).secret;

@@ -9,7 +9,7 @@ export declare class FileOutboxStorage implements Storage {
     #private;
     /** The keys that this object has written and not deleted. */
     readonly written: Set<string>;
-    constructor(storage: Storage | undefined, allowed: (conv: string | undefined) => boolean);
+    constructor(storage: Storage | undefined);
     get(key: string): Promise<unknown>;
     set(key: string, value: unknown): Promise<void>;
     delete(key: string): Promise<void>;

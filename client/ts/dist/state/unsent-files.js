@@ -18,19 +18,19 @@ export class FileOutboxStorage {
     #storage;
     #keeps;
     #writes = new Map(); // the latest unfinished one for each key
-    constructor(storage, allowed) {
+    constructor(storage) {
         this.#storage = storage ?? new MemoryStorage();
-        this.#keeps = (conv) => !!storage && allowed(conv);
+        this.#keeps = !!storage;
     }
     async get(key) {
         return (await this.list(key)).find(([found]) => found === key)?.[1];
     }
     set(key, value) {
         const row = value;
-        const { files, uploads, conv } = row.message;
+        const { files, uploads } = row.message;
         const write = async () => {
-            if (!this.#keeps(conv))
-                throw new Error("the client does not store this message");
+            if (!this.#keeps)
+                throw new Error("the client has no storage");
             if (uploads) {
                 this.#withUploads.add(key);
                 await this.#storage.set(uploadsPrefix + key, { ...row, message: { ...row.message, files: undefined } });
