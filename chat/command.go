@@ -55,7 +55,8 @@ type CommandCall struct {
 	Text string `json:"text"` // what follows the name
 }
 
-// Command returns the command that the message e ran when it was sent, or nil. An edit or a forward runs nothing.
+// Command returns the command that the message e ran when it was sent, or nil. An edit or a forward runs nothing, and neither does
+// a message whose content is [Entry.Replaced].
 func (e *Entry) Command() *CommandCall {
 	mention, rest, _ := strings.Cut(e.Body.Text, " ")
 	bot, isMention := strings.CutPrefix(mention, "@")
@@ -66,6 +67,9 @@ func (e *Entry) Command() *CommandCall {
 		name = name[:end]
 	}
 	if e.Type != Message || !isMention || !hasSlash || !isCommandName(name) || !slices.Contains(e.Structure().Mentions, UserID(bot)) {
+		return nil
+	}
+	if e.Replaced() != nil {
 		return nil
 	}
 	return &CommandCall{Bot: UserID(bot), Name: name, Text: text}

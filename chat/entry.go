@@ -78,14 +78,7 @@ func (e *Entry) Erased() bool { return e.BodyHash != Hash{} }
 // salt. The copy has the same Merkle leaf hash as the entry.
 func (e *Entry) WithoutBody() Entry {
 	bare := *e
-	if !e.Erased() {
-		stored := &e.Body
-		if e.Opened != nil {
-			stored = &e.Opened.Stored
-		}
-		bare.BodyHash = BodyHash(e.Salt, stored, nil)
-	}
-	bare.Salt, bare.Body, bare.Opened = Salt{}, Body{}, nil
+	bare.BodyHash, bare.Salt, bare.Body, bare.Opened = e.sentHash(nil), Salt{}, Body{}, nil
 	return bare
 }
 
@@ -118,7 +111,7 @@ type Entry struct {
 	Type     EntryType // the kind of event
 	Target   Seq       // the entry that this one replies to or changes; 0 if none
 	Salt     Salt      // random value that is hashed with Body
-	Body     Body      // the entry's content
+	Body     Body      // the entry's content; for an edited message, see [Entry.Replaced]
 	BodyHash Hash      // salted hash of a deleted body; zero if the body is present
 
 	// ThreadOnly is true for a reply that appears only in its thread, not in the main timeline. The metadata in

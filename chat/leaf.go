@@ -86,17 +86,10 @@ func (l *Leaf) Append(dst []byte) []byte {
 
 // LeafHash returns the hash of e as a leaf of its conversation's Merkle tree. The index of that leaf is Seq-1. A
 // client can check the hash against an inclusion proof. If the check succeeds, every client with the same root has
-// the same entry. The hash does not cover MsgNo.
+// the same entry. The hash does not cover MsgNo, nor the body of an entry that is [Entry.Replaced].
 func LeafHash(e *Entry) Hash {
 	var room [512]byte
-	body := e.BodyHash
-	switch {
-	case e.Erased():
-	case e.Opened != nil:
-		body = BodyHash(e.Salt, &e.Opened.Stored, room[:])
-	default:
-		body = BodyHash(e.Salt, &e.Body, room[:])
-	}
+	body := e.sentHash(room[:])
 	l := Leaf{
 		Conv: string(e.Conv), Sender: []byte(e.Sender), Device: []byte(e.Device),
 		Seq: e.Seq, Target: e.Target, TimeMS: e.TimeMS, ClientID: e.ClientID, Type: e.Type,

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/chatnode/chatnode/chat"
@@ -29,10 +30,39 @@ func (c *Client) Proof(ctx context.Context, req wire.ProofRequest) (wire.ProofRe
 // VerifyEntry verifies that e is part of the history that the given trusted root covers. It uses an inclusion proof
 // from the server. It detects a change to any field except MsgNo, which is derived from earlier entries.
 //
-// The error has the code [chat.Corrupt] if verification fails, and [chat.Invalid] if the trusted root does not cover
-// e.Seq.
+// If an edit has replaced the entry's content (see [chat.Entry.Replaced]), it verifies the text against that edit, in a history that extends
+// the trusted root. It cannot verify the metadata of such an entry.
+//
+// The error has the code [chat.Corrupt] if verification fails, [chat.Invalid] if the trusted root does not cover
+// e.Seq, and [chat.Conflict] if the message has changed again since it was read.
 func (c *Client) VerifyEntry(ctx context.Context, e *chat.Entry, trusted Root) error {
-	const op = "verify entry"
+	replaced := e.Replaced()
+	if err := c.verifyLeaf(ctx, e, trusted); err != nil || replaced == nil {
+		return err
+	}
+	page, err := c.history(ctx, Query{Conv: e.Conv, Page: wire.After, At: max(replaced.Edit, 1) - 1, Limit: 1})
+	if err != nil {
+		return err
+	}
+	if len(page.Entries) == 0 || page.Entries[0].Erased() || page.Entries[0].Replaced() != nil {
+		return fault(opVerifyEntry, chat.Conflict, "the message has changed since it was read: read it again", nil)
+	}
+	edit := &page.Entries[0]
+	if edit.EditedMessage() != cmp.Or(e.EditedMessage(), e.Seq) || edit.Body.Text != e.Body.Text {
+		return fault(opVerifyEntry, chat.Corrupt, "history verification failed: the text is not that of the edit that replaced it", nil)
+	}
+	if edit.Seq > trusted.Size {
+		if trusted, err = c.VerifyGrowth(ctx, e.Conv, trusted); err != nil {
+			return err
+		}
+	}
+	return c.verifyLeaf(ctx, edit, trusted)
+}
+
+const opVerifyEntry = "verify entry"
+
+func (c *Client) verifyLeaf(ctx context.Context, e *chat.Entry, trusted Root) error {
+	const op = opVerifyEntry
 	if e.Seq < 1 || e.Seq > trusted.Size {
 		return fault(op, chat.Invalid, "the trusted root does not cover this entry: get a later root with VerifyGrowth", nil)
 	}

@@ -54,7 +54,7 @@ type Timeline struct {
 // TimelineMessage is a message in its current state.
 type TimelineMessage struct {
 	chat.Content            // the current text and custom data
-	Entry        chat.Entry // the message as it was sent; it has no body if the message was deleted
+	Entry        chat.Entry // the message as it was received; it has no body if the message was deleted
 	Note         chat.Note  // the message's reactions, reply count and link preview
 
 	asOf   chat.Seq // the latest entry that Note reflects

@@ -167,7 +167,7 @@ func (v *verifier) entry(b []byte, l *anyLine) error {
 		v.again = appendEntryLine(v.again[:0], &e, proof)
 	}
 	switch {
-	case err != nil || !bytes.Equal(b, v.again):
+	case err != nil || !bytes.Equal(b, v.again), e.Replaced() != nil: // the root would not cover the text of a replaced entry
 		return errors.New("the entry record is malformed or was modified")
 	case e.Seq <= v.last || e.Seq > t.Size || v.Conv != "" && e.Seq != v.last+1:
 		return fmt.Errorf("entry %d of %s is out of sequence: the previous entry is %d", e.Seq, t.Conv, v.last)

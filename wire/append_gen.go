@@ -1215,7 +1215,7 @@ func appendEntry(dst []byte, v *chat.Entry) []byte {
 		dst = append(dst, `,"body_hash":`...)
 		dst = appendHex(dst, v.BodyHash[:])
 	}
-	if !v.Erased() {
+	if hasSalt(v) {
 		dst = append(dst, `,"salt":`...)
 		dst = appendHex(dst, v.Salt[:])
 	}

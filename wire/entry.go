@@ -16,6 +16,10 @@ func shownType(e *chat.Entry) string {
 	return EntryTypeName(e.Type)
 }
 
+// hasSalt reports whether the entry's body is the one that was hashed. Without a salt, a released client cannot compute a leaf hash at all.
+// With a wrong one, it would report that the history had been rewritten.
+func hasSalt(e *chat.Entry) bool { return !e.Erased() && e.Replaced() == nil }
+
 // OpenEntries appends the start of an entries frame, up to the opening bracket of its list. The caller then appends
 // comma-separated entries and calls [CloseEntries].
 func OpenEntries(dst []byte, conv chat.ConvID, head chat.Seq) []byte {

@@ -5,19 +5,23 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/chatnode/chatnode/internal/testkit/check"
 )
 
 // DeletedTimes returns when the messages were sent that the final reads found deleted.
 func (l *Workload) DeletedTimes() (times []time.Time) {
 	for _, f := range l.finals {
 		for _, e := range f.Replicas[l.c.Nodes()[0].Node] {
-			if e.Message && e.Erased {
+			if e.Message && isDeleted(e.Seen) {
 				times = append(times, time.UnixMilli(e.TimeMS))
 			}
 		}
 	}
 	return times
 }
+
+func isDeleted(e check.Seen) bool { return e.Erased && e.Shows == 0 }
 
 // CheckCopy compares a restored cluster with the final reads. It must have the same entries up to the given heads, and no text that was
 // deleted. Unless until is zero, it must have no later message.
@@ -44,7 +48,7 @@ func (l *Workload) CheckCopy(ctx context.Context, address string, heads map[stri
 			case e.Seq > head && !e.Message: // a restore appends the later deletions
 			case i >= len(want) || e.Root != want[i].Root || e.MsgNo != want[i].MsgNo:
 				return fmt.Errorf("seq %d of %s differs from the original", e.Seq, f.Conv)
-			case e.Message && e.Seen != want[i].Seen:
+			case e.Message && isDeleted(e.Seen) != isDeleted(want[i].Seen): // the root covers the rest, and an edit may be later than the copy
 				return fmt.Errorf("%s has the message %+v instead of %+v", f.Conv, e.Seen, want[i].Seen)
 			case e.Message && !until.IsZero() && e.TimeMS > until.UnixMilli():
 				return fmt.Errorf("seq %d of %s is %d ms later than the restore point", e.Seq, f.Conv, e.TimeMS-until.UnixMilli())

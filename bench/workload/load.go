@@ -315,6 +315,9 @@ func seen(e *chat.Entry) check.Seen {
 	if e.Erased() {
 		return check.Seen{Seq: uint64(e.Seq), TimeMS: e.TimeMS, Erased: true}
 	}
+	if r := e.Replaced(); r != nil {
+		return check.Seen{Seq: uint64(e.Seq), TimeMS: e.TimeMS, Erased: true, Shows: uint64(r.Edit)}
+	}
 	return check.Seen{Seq: uint64(e.Seq), Sum: entrySum(e), TimeMS: e.TimeMS}
 }
 

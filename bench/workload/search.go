@@ -22,7 +22,7 @@ type place struct {
 // mentions returns the positions of the messages that mention the auditor.
 func mentions(log []chat.Entry) (at []place) {
 	for i := range log {
-		if e := &log[i]; !e.Erased() && slices.Contains(e.Structure().Mentions, auditor) {
+		if e := &log[i]; e.Type == chat.Message && slices.Contains(e.Structure().Mentions, auditor) {
 			at = append(at, place{string(e.Conv), uint64(e.Seq)})
 		}
 	}

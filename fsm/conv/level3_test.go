@@ -220,7 +220,7 @@ func TestAnyNumberOfEdits(t *testing.T) {
 		}
 	}
 	notes := askScene(s, reads.MessagesQuery{Query: reads.Query{Conv: s.in, User: "cy"}}).Notes
-	s.equal("text for a member who left after the first edit", append(notes, chat.Note{})[0].Text, "canary 0")
+	s.equal("for a member who left after the first edit", notes, []chat.Note{{Seq: msg, Erased: true}})
 	s.equal("text", s.note(msg).Text, "canary 299")
 	s.ok(s.act("bob", chat.Redact, msg, ""))
 	s.equal("rows whose texts stay in files", len(canary.Rows), 0)

@@ -71,7 +71,7 @@ func (c *Conversation) Replies(thread chat.Seq) (list []chat.Entry) {
 
 // message returns the message seq if the user may act on it, and otherwise nil.
 func (c *Conversation) message(u chat.UserID, seq chat.Seq) *chat.Entry {
-	visible := c.Visible(u)
+	visible := c.permitted(u)
 	if c.rights.App || c.alwaysShared() {
 		visible = c.Entries
 	}
@@ -93,13 +93,22 @@ func (c *Conversation) about(seq chat.Seq, typ chat.EntryType) (list []chat.Entr
 
 // Note returns the expected note of a message, as the given user sees it.
 func (c *Conversation) Note(seq chat.Seq, u chat.UserID) chat.Note {
+	n := c.storedNote(seq, u)
+	if c.withholds(seq, c.permitted(u)) {
+		return chat.Note{Seq: seq, Erased: true, Replies: n.Replies, RepliedMS: n.RepliedMS, Repliers: n.Repliers}
+	}
+	return n
+}
+
+// storedNote is like [Conversation.Note], but counts only deletions as deletions.
+func (c *Conversation) storedNote(seq chat.Seq, u chat.UserID) chat.Note {
 	n := chat.Note{Seq: seq, Erased: len(c.about(seq, chat.Redact)) > 0}
 	edits, reacts, replies := c.about(seq, chat.Edit), c.about(seq, chat.React), c.Replies(seq)
 	replies = c.counted(replies)
 	if n.Erased {
 		reacts = nil
 	}
-	seen := c.Visible(u)
+	seen := c.permitted(u)
 	edits = slices.DeleteFunc(edits, func(e chat.Entry) bool {
 		return !slices.ContainsFunc(seen, func(s chat.Entry) bool { return s.Seq == e.Seq })
 	})
@@ -226,7 +235,7 @@ func (m *Model) actOrReact(ms int64, salt chat.Salt, edit conv.Edit, react conv.
 	if msg == nil {
 		return m.refuse(c, chat.Invalid)
 	}
-	note := in.Note(c.Target, c.Sender)
+	note := in.storedNote(c.Target, c.Sender)
 	edits := in.about(c.Target, chat.Edit)
 	var title, contentType string
 	admin := m.rights.App || s.Role >= chat.Admin && in.Entries[0].Body.Kind != chat.Direct

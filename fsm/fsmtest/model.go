@@ -111,8 +111,11 @@ func (c *Conversation) Standings() map[chat.UserID]*Standing {
 	return all
 }
 
-// Visible are the entries that a user may see.
-func (c *Conversation) Visible(u chat.UserID) (out []chat.Entry) {
+// Visible are the entries that a user may see, as the user gets them.
+func (c *Conversation) Visible(u chat.UserID) []chat.Entry { return c.withoutReplaced(c.permitted(u)) }
+
+// permitted returns the entries that a user may see, as they are stored.
+func (c *Conversation) permitted(u chat.UserID) (out []chat.Entry) {
 	if c.Restriction(u).Banned {
 		return nil
 	}

@@ -97,6 +97,7 @@ func (w *Watch) SetHead(head chat.Seq) {
 	t := w.t
 	var moved []func()
 	t.mu.Lock()
+	w.opened = max(w.opened, head)
 	t.endWait() // if the stream has not started yet, the hub will read when it does
 	owed := t.headOwed && !t.closed
 	t.headOwed = false

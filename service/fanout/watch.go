@@ -16,6 +16,7 @@ type Watch struct {
 	moved  func()
 	typing func(user chat.UserID) // guarded by the topic's lock
 	reader visibility             // guarded by the topic's lock
+	opened chat.Seq               // the latest entry when the subscription began; guarded by the topic's lock
 }
 
 // visibility describes which entries the user of a [Watch] may see. The zero value sees all entries.
@@ -125,7 +126,10 @@ func (w *Watch) Append(dst []byte, after, since chat.Seq, user chat.UserID, byte
 func (w *Watch) Skip(after, since chat.Seq, user chat.UserID) (to chat.Seq, ok bool) {
 	w.t.mu.Lock()
 	defer w.t.mu.Unlock()
-	if w.a.live == nil || after >= w.a.told {
+	if w.a.live == nil {
+		return after, true
+	}
+	if after = max(after, w.outdated()); after >= w.a.told {
 		return after, true
 	}
 	to = w.skip(w.pending(after))
@@ -142,7 +146,18 @@ func (w *Watch) skip(pending []tailEntry) chat.Seq {
 }
 
 // evicted reports whether the watcher must read the entry that follows `after` from storage. The caller must hold the topic's lock.
-func (w *Watch) evicted(after chat.Seq) bool { return w.a.live == nil && after < w.t.base }
+func (w *Watch) evicted(after chat.Seq) bool {
+	return w.a.live == nil && after < max(w.t.base, w.outdated())
+}
+
+// outdated returns the last buffered entry whose content an edit may have replaced before the subscription began. The buffer has entries as
+// they were written, which is right only for those who were already subscribed. The caller must hold the topic's lock.
+func (w *Watch) outdated() chat.Seq {
+	if t := w.t; t.last >= w.opened && t.edit <= w.opened {
+		return max(t.edit, 1) - 1
+	}
+	return w.opened // the latest edit before it is not known
+}
 
 // pending returns the entries to deliver after the sequence number `after`, which must not be evicted. They have gaps if the watcher is
 // live. The caller must hold the topic's lock.
@@ -173,7 +188,7 @@ func (w *Watch) Frame(after, since chat.Seq, user chat.UserID, bytesMax int) (te
 	if len(a.watchers) < roundsFrom || after >= a.told || w.evicted(after) || !t.keepsAccess(user, max(after, since)) {
 		return nil, after, false
 	}
-	if t.edit > after && w.mayHide(after) {
+	if after < w.outdated() || t.edit > after && w.mayHide(after) {
 		return nil, after, false
 	}
 	t.served(a)

@@ -39,7 +39,7 @@ func TestDeliveriesShowOnlyVisibleText(t *testing.T) {
 			t.Run(kind+" "+state, func(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) {
 					got := deliveredIn(newTestCluster(t), kind, state)
-					if strings.Contains(got, "code") != (state == "edited") || kind == Web && strings.Contains(got, "old code") {
+					if strings.Contains(got, "code") != (state == "edited") || strings.Contains(got, "old code") {
 						t.Errorf("delivered %q", got)
 					}
 				})

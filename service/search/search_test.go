@@ -132,7 +132,7 @@ func (r *replica) scan(q search.Query) (all []search.Place) {
 		}
 		visible := make(map[chat.Seq]bool)
 		for _, e := range c.Visible(q.User) {
-			visible[e.Seq] = true
+			visible[e.Seq] = !e.Erased()
 		}
 		texts := make(map[chat.Seq]string)
 		for _, e := range c.Entries {

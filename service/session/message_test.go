@@ -2,6 +2,7 @@ package session_test
 
 import (
 	"fmt"
+	"reflect"
 	"testing"
 
 	"github.com/chatnode/chatnode/chat"
@@ -73,9 +74,9 @@ func TestFormerMemberSeesNoLaterText(t *testing.T) {
 	act(14, chat.React, 3, "👍")
 	bob := sessiontest.Login(t, sessiontest.Config(), c.Deps(), "bob", "phone")
 	bob.Send(`{"type":"history","ref":1,"conv":"a","view":"messages"}`)
-	notes := bob.Answer(1).Notes
-	if len(notes) != 1 || notes[0].Text != "hello" || notes[0].Edit != 4 || len(notes[0].Reactions) > 0 {
-		t.Errorf("bob reads %+v, want the text of his time and nothing else", notes)
+	page := bob.Answer(1)
+	if want := []chat.Note{{Seq: 2, Erased: true}}; !reflect.DeepEqual(page.Notes, want) || !page.Entries[1].Erased() {
+		t.Errorf("bob reads %+v with %+v, want neither version of the edited message, and no reactions", page.Entries, page.Notes)
 	}
 }
 

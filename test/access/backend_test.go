@@ -59,7 +59,7 @@ func TestBackendManagesAConversation(t *testing.T) {
 		return list
 	}
 	m.equal("the entries", texts(client.Query{Page: wire.After, At: sent.Seq, Limit: 2}), "[app:Delivered buyer:Thanks]")
-	m.equal("the thread", texts(client.Query{Thread: sent.Seq}), "[app:Shipped buyer:Thanks]")
+	m.equal("the thread", texts(client.Query{Thread: sent.Seq}), "[app:Delivered buyer:Thanks]")
 	m.equal("the attachments", texts(client.Query{Files: true}), "[]")
 	m.ok(app.DeleteMessage(ctx, conv, reply.Seq))
 	m.equal("the latest messages", texts(client.Query{Messages: true, Limit: 2}), "[buyer: buyer:spam]")

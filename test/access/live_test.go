@@ -224,7 +224,8 @@ func TestLiveListHasWholeRows(t *testing.T) {
 	bob.expectResets(1)
 }
 
-// A message is edited while the viewer is not a member. When it changes again after their return, the shared read must not reveal that edit.
+// A message is edited while the viewer is not a member. When it changes again after their return, the shared read must not reveal that edit,
+// and the text that it has replaced is gone too.
 func TestLiveTimelineHidesEditsOfAnAbsence(t *testing.T) {
 	t.Parallel()
 	c := start(t)
@@ -239,5 +240,9 @@ func TestLiveTimelineHidesEditsOfAnAbsence(t *testing.T) {
 	c.succeed(t, "ann", "POST", room+"/members", `{"changes":[{"user":"bob","role":"writer"}]}`)
 	bob := c.view(t, "bob", room+"/live", nil)
 	c.succeed(t, "ann", "PUT", message+"/reaction", `{"text":"👍"}`)
-	bob.expect("message", "original|map[👍:1]", "text", "reactions")
+	c.succeed(t, "ann", "POST", room+"/messages", `{"text":"later"}`)
+	bob.expect("message", "|true|later|<nil>", "text", "deleted")
+	if got := observe(bob, bob.received.String); strings.Contains(got, "secret") || strings.Contains(got, "original") {
+		t.Errorf("bob has received a version of the message: %s", got)
+	}
 }

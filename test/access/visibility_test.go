@@ -109,13 +109,13 @@ func TestEveryConsumerShowsOnlyVisibleContent(t *testing.T) {
 			c.plainRequest(t, "bob", "PUT", teaPath+"/messages/5/follow", `{}`)
 			c.plainRequest(t, "bob", "POST", teaPath+"/messages/3/report", `{}`)
 			for path, parts := range map[string]string{
-				teaPath + "/entries":                  log,
-				teaPath + "/messages":                 log,
-				teaPath + "/timeline":                 log,
-				teaPath + "/pins":                     log,
-				teaPath + "/messages/5/thread":        log,
-				teaPath + "/messages?view=files":      log,
-				"/v1/feed?first=2&entries=10":         log,
+				teaPath + "/entries":                  current,
+				teaPath + "/messages":                 current,
+				teaPath + "/timeline":                 current,
+				teaPath + "/pins":                     current,
+				teaPath + "/messages/5/thread":        current,
+				teaPath + "/messages?view=files":      current,
+				"/v1/feed?first=2&entries=10":         current,
 				"/v1/search?q=zebra&conv=tea":         "text file",
 				"/v1/threads":                         "text",
 				"/v1/mentions":                        "text",

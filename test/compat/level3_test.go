@@ -96,7 +96,7 @@ func (m *modern) writeInPrivate(c *clustertest.Cluster) {
 
 // TestReleasedSDKsSeeEveryMessage: programs with a released SDK read, subscribe to and prove a history with thread-only
 // answers, @all, forwards, previews, saved messages and files. The only type that 0.1.0 does not know is that of the one
-// erased answer, as with any deleted message. They see no private conversation.
+// erased answer, as with any deleted message. None can prove the message whose preview was removed. They see no private conversation.
 func TestReleasedSDKsSeeEveryMessage(t *testing.T) {
 	t.Parallel()
 	site := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "<title>Green tea</title>") }))
@@ -121,9 +121,9 @@ func TestReleasedSDKsSeeEveryMessage(t *testing.T) {
 			}
 			return slices.Sorted(slices.Values(strings.Split(strings.TrimSpace(string(out)), "\n")))
 		}
-		ways, unknown, want := []string{"history", "subscription"}, 1, []string(nil)
+		ways, unknown, want := []string{"history", "subscription"}, 2, []string(nil)
 		if old.level > fsm.Level1 {
-			ways, unknown, want = append(ways, "messages"), 0, []string{"feed " + conversation, "feed " + string(saved)}
+			ways, unknown, want = append(ways, "messages"), 1, []string{"feed " + conversation, "feed " + string(saved)}
 		}
 		for _, way := range ways {
 			for _, message := range m.messages {

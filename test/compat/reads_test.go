@@ -1,6 +1,7 @@
 package compat
 
 import (
+	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"net/http"
@@ -100,11 +101,29 @@ func readLevel2(t *testing.T, c *clustertest.Cluster, n *clustertest.Node) map[s
 	return all
 }
 
+// restoreReplaced gives an edited message the content that a release returned for it, provided that it has the hash of that content. Up to
+// 0.9.0, reads returned messages as they were sent.
+func restoreReplaced(entry, old map[string]any) {
+	field := func(of map[string]any, name string) string { s, _ := of[name].(string); return s }
+	replaced := (&chat.Entry{Type: chat.Message, Body: chat.Body{Title: field(entry, "title")}}).Replaced()
+	salt, _ := hex.DecodeString(field(old, "salt"))
+	if replaced == nil || len(salt) != len(chat.Salt{}) {
+		return
+	}
+	sent := chat.Body{ContentType: field(old, "content_type"), Text: field(old, "text"), Title: field(old, "title")}
+	if chat.BodyHash(chat.Salt(salt), &sent, nil) == replaced.BodyHash {
+		for _, name := range []string{"salt", "content_type", "text", "title"} {
+			entry[name] = old[name] // dropNewFields removes those that old lacks
+		}
+	}
+}
+
 // dropNewFields removes from decoded JSON the fields that old lacks: later versions may say more.
 func dropNewFields(value, old any) {
 	switch value := value.(type) {
 	case map[string]any:
 		old, _ := old.(map[string]any)
+		restoreReplaced(value, old)
 		for name, field := range value {
 			if was, ok := old[name]; ok {
 				dropNewFields(field, was)

@@ -15,8 +15,8 @@ import (
 )
 
 // TestReleasedSDKVerifies: programs with the released SDK prove every entry of a conversation with
-// threads, edits, reactions and pins, and erased messages take nothing from that. Those of the first
-// release do not know their type.
+// threads, edits, reactions and pins, except the edited messages. Erased messages take nothing from that, but
+// those of the first release do not know their type.
 func TestReleasedSDKVerifies(t *testing.T) {
 	t.Parallel()
 	require.Extended(t) // in CI, TestReleasedSDKsSeeEveryMessage reads and proves such entries
@@ -54,9 +54,9 @@ func TestReleasedSDKVerifies(t *testing.T) {
 	}
 	eachRelease(t, func(t *testing.T, old release) {
 		t.Helper()
-		unknown := 0
+		unknown := rounds - 2 // the other messages have the text of their edits
 		if old.level == fsm.Level1 {
-			unknown = 2 * 2 // the erased messages with their edits
+			unknown += 2 * 2 // the erased messages with their edits
 		}
 		verify := program(t, old, "verify")
 		for _, n := range c.Nodes {

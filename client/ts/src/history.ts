@@ -19,7 +19,7 @@ interface Known extends Root {
 }
 
 export interface HistorySource {
-  history(conv: string, options: { limit: number; level?: Level }): Promise<Page>;
+  history(conv: string, options: { limit: number; after?: number; level?: Level }): Promise<Page>;
   proof(conv: string, of: { seq?: number; from_size?: number; size?: number; level?: Level }): Promise<Proof>;
   now(): number;
 }
@@ -82,7 +82,10 @@ export class History {
     return this.tree && { size: this.tree.size, root: this.tree.root() };
   }
 
-  /** Verifies that entries returned by `Client.history` belong to the verified history. Throws `corrupt` if they do not. */
+  /**
+   * Verifies that entries returned by `Client.history` belong to the verified history. Throws `corrupt` if they do not. If an edit has
+   * replaced the content of an entry, its text is verified against that edit, and its metadata is not verified.
+   */
   async check(entries: Entry[]): Promise<void> {
     const root = this.root;
     if (!root || this.state !== "verified") throw this.error ?? new ChatError("behind", "the history has not been checked yet: try again later");
@@ -91,6 +94,19 @@ export class History {
       if (to < known.length && known[to]!.seq === known[to - 1]!.seq + 1) continue;
       await this.checkRun(known.slice(from, to), root);
       from = to;
+    }
+    for (const entry of known) {
+      const seq = hashing.replacementOf(this.conv, entry)?.edit;
+      if (seq === undefined) continue;
+      const edit = entries.find((e) => e.seq === seq) ?? (await this.source.history(this.conv, { after: seq - 1, limit: 1 })).entries[0];
+      if (edit?.type !== "edit" || edit.seq > root.size || hashing.replacementOf(this.conv, edit)) {
+        throw new ChatError("behind", "a message has changed in the meantime: read it again");
+      }
+      if (edit.target !== (entry.type === "edit" ? entry.target : entry.seq) || edit.text !== entry.text) {
+        this.broke(root, undefined);
+        throw this.error!;
+      }
+      if (!known.includes(edit)) await this.checkRun([edit], root);
     }
   }
 

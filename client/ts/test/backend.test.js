@@ -69,7 +69,7 @@ test("a conversation can be managed from its creation to its deletion", async ()
   assert.deepEqual(await texts({ after: seq }), ["app:Delivered", `${buyer}:Thanks`]);
   assert.deepEqual(await texts({ view: "pinned" }), []);
   await messages.delete(conv, reply.seq);
-  assert.deepEqual(await texts({ view: "thread", target: seq, limit: 1, after: seq - 1 }), ["app:Shipped"]);
+  assert.deepEqual(await texts({ view: "thread", target: seq, limit: 1, after: seq - 1 }), ["app:Delivered"]);
   assert.deepEqual(await texts({ view: "messages", limit: 1 }), [`${buyer}:`]);
   await messages.deleteAll(conv, buyer);
 

@@ -101,22 +101,38 @@ func ReadDetails(r fsm.Reader, group uint32, user chat.UserID, conv chat.ConvID)
 			return nil, err
 		}
 	}
-	var rest wholeEntry
-	if d.Last, rest, err = in.lastMessage(); err != nil || d.Last.Seq == 0 || chat.IsPrivate(conv) {
-		return d, err
-	}
-	if d.Last.Seq == in.head.Seq {
-		return d, in.complete(&d.Last, &rest, group)
-	}
-	note, err := rows.ReadNote(r, &in.prefix, d.Last.Seq)
-	if err != nil {
-		return nil, err
-	}
-	edit, err := in.newestEdit(&note)
-	if edit.Seq != 0 {
-		d.Last.Text, d.Last.ContentType = lastText(edit.Text), cmp.Or(string(edit.ContentType), d.Last.ContentType)
-	}
+	d.Last, err = in.currentLastMessage(group)
 	return d, err
+}
+
+// currentLastMessage returns [RowDetails.Last], with the text of its latest edit.
+func (in *reading) currentLastMessage(group uint32) (wire.LastMessage, error) {
+	upTo := in.head.Seq
+	for range lastWindow {
+		last, rest, err := in.lastMessage(upTo)
+		if err != nil || last.Seq == 0 {
+			return last, err
+		}
+		if last.Seq == in.head.Seq {
+			if !chat.IsPrivate(in.row.ID) {
+				err = in.complete(&last, &rest, group)
+			}
+			return last, err
+		}
+		note, err := rows.ReadNote(in.r, &in.prefix, last.Seq)
+		if err != nil {
+			return last, err
+		}
+		edit, withheld, err := in.newestEdit(last.Seq, &note)
+		if edit.Seq != 0 && !chat.IsPrivate(in.row.ID) {
+			last.Text, last.ContentType = lastText(edit.Text), cmp.Or(string(edit.ContentType), last.ContentType)
+		}
+		if err != nil || !withheld {
+			return last, err
+		}
+		upTo = last.Seq - 1
+	}
+	return wire.LastMessage{}, nil
 }
 
 // others returns [RowDetails.Others]. The list may be incomplete in a conversation that has very many former members.
@@ -132,11 +148,11 @@ func (in *reading) others(user chat.UserID) (list []chat.UserID, err error) {
 	return list, err
 }
 
-// lastMessage returns the latest visible message as it was sent, skipping deleted messages and thread-only replies.
-func (in *reading) lastMessage() (last wire.LastMessage, rest wholeEntry, err error) {
+// lastMessage returns the latest visible message up to an entry, as it was sent, skipping deleted messages and thread-only replies.
+func (in *reading) lastMessage(upTo chat.Seq) (last wire.LastMessage, rest wholeEntry, err error) {
 	rounds := 0
 	for _, see := range slices.Backward(in.see.Intervals) {
-		hi := cmp.Or(see.To, in.head.Seq)
+		hi := min(cmp.Or(see.To, upTo), upTo)
 		for ; hi >= see.From && rounds < lastRoundsMax; rounds++ {
 			from := max(see.From, hi-min(hi, lastWindow)+1)
 			if rounds == 0 { // the latest entry is usually the result, and a point read is faster than a scan

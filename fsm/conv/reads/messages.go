@@ -108,27 +108,29 @@ func AppendMessages(dst []byte, r fsm.Reader, group uint32, q MessagesQuery) ([]
 	if in.looked == (rows.Interval{}) {
 		in.looked = rows.Interval{From: q.Seq, To: q.Seq}
 	}
-	page, err := in.appendPage(nil, q.Query, head, &below, &above)
-	if err != nil {
-		return dst, err
-	}
 	m := Messages{From: in.looked.From, To: in.looked.To}
-	m.Notes, err = in.notes(q.User, &below, &above)
-	if errors.Is(err, errNotesTooLarge) {
+	stored := make(map[chat.Seq]rows.Note)
+	if m.Notes, err = in.notes(q.User, stored, &below, &above); err == nil {
+		err = in.hideReplaced(&q.Query, stored, &below, &above)
+	}
+	if errors.Is(err, errNotesTooLarge) || errors.Is(err, errPageTooLarge) {
 		q.Limit = (len(below.items) + len(above.items)) / 2
 		return AppendMessages(dst, r, group, q)
 	}
 	if err != nil {
 		return dst, err
 	}
+	page, err := in.appendPage(nil, q.Query, head, &below, &above)
+	if err != nil {
+		return dst, err
+	}
 	return flat.Encode(flat.AppendStr(dst, page), m.walkNotes), nil
 }
 
-// notes reads the summaries of edits, replies and reactions for the messages of a page.
-func (in *reading) notes(user chat.UserID, below, above *run) (list []chat.Note, err error) {
+// notes reads the summaries of edits, replies and reactions for the messages of a page. It leaves their rows in `stored`.
+func (in *reading) notes(user chat.UserID, stored map[chat.Seq]rows.Note, below, above *run) (list []chat.Note, err error) {
 	items := slices.Concat(below.items, above.items)
 	slices.Reverse(items[:len(below.items)])
-	stored := make(map[chat.Seq]rows.Note)
 	for first := 0; first < len(items); {
 		last := first // one scan for each group of entries that are close together
 		for in.pick == nil && last+1 < len(items) && items[last+1].seq-items[last].seq <= notesGapMax {
@@ -170,8 +172,8 @@ func (in *reading) current() bool { return in.see.Sees(in.head.Seq) }
 // note builds the summary of edits, replies and reactions that the reader receives for a message. It includes the latest edit
 // that the reader may see.
 func (in *reading) note(user chat.UserID, seq chat.Seq, n *rows.Note) (chat.Note, error) {
-	edit, err := in.newestEdit(n)
-	out := chat.Note{Seq: seq, Erased: n.Erased != 0, Text: string(edit.Text), Edit: edit.Seq, EditedMS: edit.TimeMS}
+	edit, withheld, err := in.newestEdit(seq, n)
+	out := chat.Note{Seq: seq, Erased: n.Erased != 0 || withheld, Text: string(edit.Text), Edit: edit.Seq, EditedMS: edit.TimeMS}
 	takeMetadata(&out, &edit)
 	if err != nil || !in.current() { // the counts are current, so a former member must not see them
 		return out, err
@@ -188,16 +190,6 @@ func (in *reading) note(user chat.UserID, seq chat.Seq, n *rows.Note) (chat.Note
 		out.OwnOthers = append(out.OwnOthers, r.Text)
 	}
 	return out, err
-}
-
-// newestEdit returns the latest edit of a message that the reader may see. Its Seq is 0 if there is none.
-func (in *reading) newestEdit(n *rows.Note) (rows.Stored, error) {
-	for _, edit := range slices.Backward(n.Edits) {
-		if n.Erased == 0 && in.see.Sees(edit) {
-			return rows.ReadEntry(in.r, &in.prefix, edit)
-		}
-	}
-	return rows.Stored{}, nil
 }
 
 // walkNotes encodes or decodes the part of the response that follows the page.

@@ -3,6 +3,7 @@ package reads
 import (
 	"cmp"
 	"encoding/binary"
+	"errors"
 	"slices"
 
 	"github.com/chatnode/chatnode/chat"
@@ -30,18 +31,31 @@ func AppendPage(dst []byte, r fsm.Reader, group uint32, q Query) ([]byte, error)
 		return dst, err
 	}
 	below, above, err := in.collect(&q, head)
+	if err == nil {
+		err = in.hideReplaced(&q, nil, &below, &above)
+	}
+	if errors.Is(err, errPageTooLarge) {
+		q.Limit = (len(below.items) + len(above.items)) / 2
+		return AppendPage(dst, r, group, q)
+	}
 	if err != nil {
 		return dst, err
 	}
 	return in.appendPage(dst, q, head, &below, &above)
 }
 
-// collect reads the entries of a page, those below a place and those above it.
-func (in *reading) collect(q *Query, head rows.HeadInfo) (below, above run, err error) {
-	limit, bytes := bounded(q.Limit, chat.PageEntriesMax), bounded(q.Bytes, chat.PageBytesMax)
+// budget returns the maximum number and total size of a page's entries.
+func (in *reading) budget(q *Query) (limit, bytes int) {
+	limit, bytes = bounded(q.Limit, chat.PageEntriesMax), bounded(q.Bytes, chat.PageBytesMax)
 	if extra := len(in.see.Intervals) - chat.RejoinsMax; extra > 0 { // they travel in the same answer
 		bytes = max(bytes-extra*2*binary.MaxVarintLen64, bytes/2, 1)
 	}
+	return limit, bytes
+}
+
+// collect reads the entries of a page, those below a place and those above it.
+func (in *reading) collect(q *Query, head rows.HeadInfo) (below, above run, err error) {
+	limit, bytes := in.budget(q)
 	switch q.Mode {
 	case Latest:
 		err = in.descend(&below, head.Seq, limit, bytes)
@@ -56,6 +70,7 @@ func (in *reading) collect(q *Query, head rows.HeadInfo) (below, above run, err 
 	default:
 		err = chat.E(opPage, chat.Invalid, "the history query has an unknown paging mode", nil)
 	}
+	err = cmp.Or(err, in.addSalts(&below), in.addSalts(&above))
 	return below, above, err
 }
 
@@ -261,7 +276,7 @@ func (in *reading) appendPage(dst []byte, q Query, head rows.HeadInfo, below, ab
 		last = above.items[n-1].seq
 	}
 	flags, err := in.beyond(first, last, head.Seq)
-	if err = cmp.Or(err, in.addSalts(below), in.addSalts(above)); err != nil {
+	if err != nil {
 		return dst, err
 	}
 	dst = slices.Grow(dst, len(below.raw)+len(above.raw)+8*count+256)

@@ -97,9 +97,9 @@ func answerSource(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID, req 
 	if err != nil {
 		return dst, err
 	}
-	edit, err := in.newestEdit(&note)
-	if err != nil {
-		return dst, err
+	edit, withheld, err := in.newestEdit(q.Seq, &note)
+	if err != nil || withheld {
+		return dst, cmp.Or(err, notFound(opSource))
 	}
 	if edit.Seq != 0 {
 		s.Text, s.Revision, s.ContentType = string(edit.Text), string(edit.Title), cmp.Or(string(edit.ContentType), s.ContentType)

@@ -101,6 +101,9 @@ func (t *Texts) Descend(in rows.Interval, fn func(m *Text) (more bool, err error
 			}
 			m := textOf(e)
 			if edit, edited := edits[e.Seq]; edited {
+				if edit == nil {
+					return true, nil
+				}
 				m.Text, m.revision = edit.Text, edit.revision
 			}
 			if chat.IsPrivate(t.in.row.ID) {
@@ -116,17 +119,19 @@ func (t *Texts) Descend(in rows.Interval, fn func(m *Text) (more bool, err error
 	return nil
 }
 
-// newestTexts returns, for each edited message in a range, the latest text that the reader may see.
-func (in *reading) newestTexts(lo, hi chat.Seq) (map[chat.Seq]Text, error) {
-	notes, texts := make(map[chat.Seq]rows.Note), make(map[chat.Seq]Text)
+// newestTexts returns, for each edited message in a range, the latest text that the reader may see, or nil if the message is withheld.
+func (in *reading) newestTexts(lo, hi chat.Seq) (map[chat.Seq]*Text, error) {
+	notes, texts := make(map[chat.Seq]rows.Note), make(map[chat.Seq]*Text)
 	err := rows.ReadNotes(in.r, &in.prefix, lo, hi, notes)
 	for seq, n := range notes {
-		edit, err := in.newestEdit(&n)
-		if err != nil {
+		edit, withheld, err := in.newestEdit(seq, &n)
+		switch {
+		case err != nil:
 			return nil, err
-		}
-		if edit.Seq != 0 {
-			texts[seq] = Text{Text: slices.Clone(edit.Text), revision: slices.Clone(edit.Title)}
+		case withheld:
+			texts[seq] = nil
+		case edit.Seq != 0:
+			texts[seq] = &Text{Text: slices.Clone(edit.Text), revision: slices.Clone(edit.Title)}
 		}
 	}
 	return texts, err

@@ -29,6 +29,9 @@ const (
 // lists the creator and the initial members.
 const changesMax = chat.MembersPerCommand + 1
 
+// titleBytesMax has room for the field that a page adds to the metadata of an edited message; see [chat.Entry.Replaced].
+const titleBytesMax = chat.StructureBytesMax + 128
+
 // Entry is a zero-copy view of an entry in its stored form.
 type Entry[T flat.Bytes] struct {
 	Type        chat.EntryType
@@ -163,7 +166,7 @@ func (v *Entry[T]) parseText(c *flat.Cursor[T], flags byte) {
 	if flags&flagFields == 0 {
 		return
 	}
-	v.Title = c.Str(chat.StructureBytesMax) // for a message, this field holds its JSON metadata
+	v.Title = c.Str(titleBytesMax) // for a message, this field holds its JSON metadata
 	v.Kind, v.Policy = chat.Kind(c.U8()), chat.HistoryPolicy(c.U8())
 	v.MembersMax = c.U32()
 	v.Changes = c.Count(changesMax)
@@ -232,7 +235,11 @@ func ChangeBytes(changes []chat.Change) []byte {
 // stored form.
 func AppendEntry(dst []byte, e *chat.Entry) []byte {
 	dst = flat.AppendStr8(dst, e.Conv)
-	dst = binary.AppendUvarint(dst, uint64(e.Seq))
+	return AppendBare(binary.AppendUvarint(dst, uint64(e.Seq)), e)
+}
+
+// AppendBare appends the stored form of an entry to dst.
+func AppendBare(dst []byte, e *chat.Entry) []byte {
 	v := viewOf(e)
 	return AppendStored(dst, &v)
 }

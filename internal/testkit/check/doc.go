@@ -29,7 +29,7 @@
 //	K12 blocked: no one can send a message to a user who has blocked them.
 //	K13 account: a name can be registered only once, and a revoked session is rejected within 5 seconds.
 //	K14 erased: a response that reflects the deletion of a message contains neither its text nor the text of its
-//	    edits. No other entry loses its text, except edits older than the last 256.
+//	    edits, and one that reflects an edit contains no text that the edit has replaced. No other entry loses its text.
 //	K15 banned: a banned user is not a member, and cannot join, write or read until the ban is lifted. [Bans] checks it.
 //	K16 timestamp, expired, token: even if one node's clock is wrong, timestamps are within 5 seconds of the real time, no
 //	    entry expires before its retention period ends, and no valid token is rejected. [Clocks] checks it.

@@ -72,6 +72,7 @@ type Seen struct {
 	Sum    Sum    `json:"h"`
 	TimeMS int64  `json:"ms"`
 	Erased bool   `json:"x,omitempty"` // without its text, so that Sum is not what was sent
+	Shows  uint64 `json:"e,omitempty"` // with Erased: the edit whose text it has instead
 }
 
 // Op is one operation of one client. Call and Return are nanoseconds on the one

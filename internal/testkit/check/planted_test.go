@@ -2,6 +2,7 @@ package check
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 )
@@ -222,6 +223,16 @@ func TestPlanted(t *testing.T) {
 			e.Erased, e.Sum = false, SumOf(log[e.Seq-1].Sender, log[e.Seq-1].MsgID, "[]")
 			w.h.Ops = append(w.h.Ops, Op{ID: 1 << 40, Kind: Stale, Conv: "c0", User: "u0", Outcome: OK, Call: 1 << 40, Return: 1<<40 + 1,
 				From: e.Seq, Limit: 1, Head: uint64(len(log)), Entries: []Seen{e}})
+		}},
+		{"a replaced text is in the log", KeptText, false, func(w *world) {
+			w.everywhere("c0", func(l []Entry) []Entry {
+				message := slices.IndexFunc(l, func(e Entry) bool { return e.Message && !e.Erased })
+				l[len(l)-1].Edits = l[message].Seq
+				return l
+			})
+		}},
+		{"a message has the text of another entry", Body, false, func(w *world) {
+			w.everywhere("c0", func(l []Entry) []Entry { w.erased(l).Shows = uint64(len(l)); return l })
 		}},
 		{"a text is gone that nobody erased", KeptText, false, func(w *world) {
 			w.everywhere("c0", func(l []Entry) []Entry { l[len(l)/2].Erased = true; return l })

@@ -291,6 +291,7 @@ class Entry(Struct, frozen=True, kw_only=True, omit_defaults=True, repr_omit_def
     """Set if the reply appears only in its thread."""
     policy: str = ""
     salt: str = ""
+    """Omitted if the body was deleted, or if the metadata has the field replaced."""
     target: int = 0
     """The sequence number of the entry that this entry replies to or changes."""
     text: str = ""

@@ -46,7 +46,7 @@ func see(ctx context.Context, c *client.Client, conv chat.ConvID) error {
 		return errors.Join(err, fmt.Errorf("the info is %+v", info))
 	}
 	show := func(way string, e chat.Entry) {
-		if e.Type == chat.Message && e.Salt != (chat.Salt{}) {
+		if e.Type == chat.Message && (e.Salt != (chat.Salt{}) || e.Body.Text != "") { // an edited message has no salt
 			fmt.Printf("%s %s %d %q\n", way, conv, e.Seq, e.Body.Text)
 		}
 	}

@@ -1,6 +1,6 @@
 // Command verify holds conversations against their Merkle roots, with the SDK of a released version
 // in whose tree it is built: verify ADDRESS TOKEN CONVERSATION … It prints how many entries of each
-// are proven, and how many have a type that this version does not know.
+// are proven, and how many it does not know: those of a later type, and those that have the content of an edit.
 package main
 
 import (
@@ -42,7 +42,7 @@ func verify(ctx context.Context, c *client.Client, conv chat.ConvID) (proven, un
 		if e.Seq > root.Size {
 			return false
 		}
-		if e.Type == 0 {
+		if e.Type == 0 || e.Salt == (chat.Salt{}) && e.Body.Text != "" {
 			unknown++
 			return true
 		}
