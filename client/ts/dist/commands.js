@@ -3,7 +3,8 @@ import { structureOf } from "./message.js";
 /** Returns the command that a message such as "@deploybot /deploy staging" runs, if it does. */
 export function commandOf(message) {
     const [, bot = "", name = "", text = ""] = /^@(\S+) +\/([a-z][a-z0-9_-]*)([ \t\n\f\r].*)?$/s.exec(message.text ?? "") ?? [];
-    return message.type === "message" && structureOf(message).mentions?.includes(bot) ? { bot, name, text: text.trim() } : undefined;
+    const { mentions, replaced } = structureOf(message); // an edit runs nothing
+    return message.type === "message" && !replaced && mentions?.includes(bot) ? { bot, name, text: text.trim() } : undefined;
 }
 /** Replaces the commands that clients suggest for the caller, who must be a bot. Requires the server feature `bots`. */
 export async function setCommands(caller, commands) {

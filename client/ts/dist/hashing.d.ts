@@ -1,2 +1,2 @@
-export { leafOf } from "./leaf.js";
+export { leafOf, replacementOf } from "./leaf.js";
 export { isPrefix, rootOfRun, treeOfLast } from "./merkle.js";

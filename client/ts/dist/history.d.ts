@@ -11,6 +11,7 @@ export interface Root {
 export interface HistorySource {
     history(conv: string, options: {
         limit: number;
+        after?: number;
         level?: Level;
     }): Promise<Page>;
     proof(conv: string, of: {
@@ -57,7 +58,10 @@ export declare class History {
     changed: (() => void) | undefined, left: () => void, delivered?: (() => number) | undefined);
     /** The root of all entries that have been verified. */
     get root(): Root | undefined;
-    /** Verifies that entries returned by `Client.history` belong to the verified history. Throws `corrupt` if they do not. */
+    /**
+     * Verifies that entries returned by `Client.history` belong to the verified history. Throws `corrupt` if they do not. If an edit has
+     * replaced the content of an entry, its text is verified against that edit, and its metadata is not verified.
+     */
     check(entries: Entry[]): Promise<void>;
     /** Discards the stored root and trusts the server's current history, for example after a confirmed restore from backup. */
     accept(): Promise<void>;

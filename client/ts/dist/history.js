@@ -61,7 +61,10 @@ export class History {
     get root() {
         return this.tree && { size: this.tree.size, root: this.tree.root() };
     }
-    /** Verifies that entries returned by `Client.history` belong to the verified history. Throws `corrupt` if they do not. */
+    /**
+     * Verifies that entries returned by `Client.history` belong to the verified history. Throws `corrupt` if they do not. If an edit has
+     * replaced the content of an entry, its text is verified against that edit, and its metadata is not verified.
+     */
     async check(entries) {
         const root = this.root;
         if (!root || this.state !== "verified")
@@ -72,6 +75,21 @@ export class History {
                 continue;
             await this.checkRun(known.slice(from, to), root);
             from = to;
+        }
+        for (const entry of known) {
+            const seq = hashing.replacementOf(this.conv, entry)?.edit;
+            if (seq === undefined)
+                continue;
+            const edit = entries.find((e) => e.seq === seq) ?? (await this.source.history(this.conv, { after: seq - 1, limit: 1 })).entries[0];
+            if (edit?.type !== "edit" || edit.seq > root.size || hashing.replacementOf(this.conv, edit)) {
+                throw new ChatError("behind", "a message has changed in the meantime: read it again");
+            }
+            if (edit.target !== (entry.type === "edit" ? entry.target : entry.seq) || edit.text !== entry.text) {
+                this.broke(root, undefined);
+                throw this.error;
+            }
+            if (!known.includes(edit))
+                await this.checkRun([edit], root);
         }
     }
     /** Discards the stored root and trusts the server's current history, for example after a confirmed restore from backup. */

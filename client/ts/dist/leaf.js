@@ -2,7 +2,7 @@
 import { ChatError } from "./errors.js";
 import { hex } from "./ids.js";
 import { bytes } from "./merkle.js";
-import { isPrivate } from "./message.js";
+import { isPrivate, structureOf } from "./message.js";
 import { sha256 } from "./sha256.js";
 const types = ["", "created", "message", "member_added", "member_removed", "role_changed", "edit", "redact", "react", "key"];
 const kinds = ["", "direct", "group", "channel"];
@@ -57,11 +57,14 @@ function bodyHash(e) {
         body.str32(user).u8(numberOf(roles, role));
     return body.sum();
 }
+/** In an encrypted conversation, only a malicious server would send the field, to swap a ciphertext unnoticed. */
+export const replacementOf = (conv, entry) => (isPrivate(conv) ? undefined : structureOf(entry).replaced);
 /** Returns the leaf hash of an entry. Its index in the conversation's Merkle tree is seq - 1. */
 export function leafOf(conv, entry) {
     const e = (isPrivate(conv) && entry.stored) || entry; // hash the ciphertext; in other conversations, `stored` could only be forged
-    // A deleted message keeps the hash of its body, so that the history can still be verified.
-    const [type, body] = e.type === "erased" ? [e.was, bytes(e.body_hash ?? "")] : [e.type, bodyHash(e)];
+    // A deleted or edited message keeps the hash of the body that was sent, so that the history can still be verified.
+    const sent = e.type === "erased" ? (e.body_hash ?? "") : replacementOf(conv, e)?.body_hash;
+    const [type, body] = [e.type === "erased" ? e.was : e.type, sent === undefined ? bodyHash(e) : bytes(sent)];
     const id = e.id ? bytes(e.id.replaceAll("-", "")) : new Uint8Array(16);
     const leaf = new Writer().u8(0).str8(conv).u64(e.seq).u64(e.time).str8(e.sender).str8(e.device).raw(id);
     return hex(leaf.u8(numberOf(types, type)).u64(e.target ?? 0).raw(body).sum());

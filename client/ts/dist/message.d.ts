@@ -163,6 +163,14 @@ export interface Structure {
     };
     /** When the message was written, if an import appended it after newer entries. Read it with {@link writtenAt}. */
     original_time?: number;
+    /**
+     * Set if the server has put the content of the later entry `edit` in place of this entry's own. `body_hash` is the hash of what was sent,
+     * from which the Merkle leaf is computed.
+     */
+    replaced?: {
+        edit: number;
+        body_hash: string;
+    };
 }
 /** Parses the metadata of a message or edit from its `title` field. Returns an empty object for other entries. */
 export declare function structureOf({ type, title }: Entry): Structure;

@@ -145,6 +145,7 @@ export interface Entry {
     only?: "thread";
     /** For a deleted entry: the hash of the original salt and body, from which its Merkle leaf is computed. */
     body_hash?: string;
+    /** Omitted if the body was deleted, or if the metadata has the field replaced. */
     salt: string;
     kind?: Kind;
     policy?: Policy;
