@@ -43,9 +43,9 @@ test("a history is verified, and a forged one found out", async (t) => {
   assert.equal(next.since, history.since);
   assert.equal(entries[9].text, "changed");
   await next.check([entries[9]]); // which reads the edit
-  const third = client(t, user, { storage: new MemoryStorage() }).verify(conv);
-  await state(third, "verified");
-  await assert.rejects(third.check([{ ...entries[9], text: "forged" }]), { code: "corrupt" });
+  const witness = client(t, user, { storage: new MemoryStorage() }).verify(conv);
+  await state(witness, "verified");
+  await assert.rejects(witness.check([{ ...entries[9], text: "forged" }]), { code: "corrupt" });
   entries[7] = { ...entries[7], text: "forged", stored: entries[7] }; // only an opened private entry is judged by that field
   await assert.rejects(next.check(entries), { code: "corrupt" });
   assert.equal(next.state, "broken");

@@ -45,7 +45,9 @@ test("a timeline applies changes, loads older messages and is shared", async (t)
   assert.equal(messages[20], loaded.messages[10], "an unchanged message keeps its identity");
 
   timeline.reload();
-  assert.deepEqual((await until(({ status }) => status === "live")).messages.at(-1), messages.at(-1));
+  const reloaded = (await until(({ status }) => status === "live")).messages.at(-1);
+  assert.equal(reloaded.entry.text, "*newer*", "the server no longer returns the text that was sent");
+  assert.deepEqual({ ...reloaded, entry: messages.at(-1).entry }, messages.at(-1));
   await ann.members(conv, [{ user: "bob", role: "none" }]);
   assert.equal((await until(({ status }) => status === "failed")).error.code, "not_found");
 });

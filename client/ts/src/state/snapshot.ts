@@ -35,7 +35,7 @@ export interface TimelineMessage extends Content {
   buttons?: Button[];
   /** Set if the message is a poll. `text` then also has the options, and `reactions` also has the votes. */
   poll?: Poll;
-  /** The message as it was sent, unless it was deleted. */
+  /** The message as it was received, unless it was deleted. */
   entry?: Entry;
 }
 
