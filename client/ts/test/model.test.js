@@ -48,7 +48,7 @@ class Conversation {
   get row() {
     const living = this.timeline().filter(({ deleted }) => !deleted);
     const threads = this.roots.filter((root) => this.timeline(root).at(-1).seq > (this.threadsRead.get(root) ?? 0));
-    return { unread: living.filter(({ seq }) => seq > this.read).length, threads: threads.length, last: living.at(-1).text };
+    return { unread: living.filter(({ seq, own }) => !own && seq > this.read).length, threads: threads.length, last: living.at(-1).text };
   }
 }
 
@@ -129,8 +129,7 @@ class World {
       assert.deepEqual(messages.map(({ text }) => text), conversation.unsent, "the sent messages");
       return messages;
     });
-    conversation.messages.push(...sent.map(({ seq, text }) => ({ seq, text, root: 0 })));
-    conversation.read = sent.at(-1).seq;
+    conversation.messages.push(...sent.map(({ seq, text }) => ({ seq, text, root: 0, own: true })));
     conversation.unsent = [];
   }
 
@@ -231,7 +230,8 @@ const steps = {
 const latestRoot = (conversation) => conversation.timeline().findLast(({ deleted }) => !deleted).seq;
 
 /** The recent messages of the other user. The first message and those with replies stay as they are. */
-const changeable = ({ messages, roots, read }) => messages.slice(1).slice(-20).filter(({ seq, deleted }) => !deleted && seq > read && !roots.includes(seq));
+const changeable = ({ messages, roots, read }) =>
+  messages.slice(1).slice(-20).filter(({ own, deleted }) => !own && !deleted).filter(({ seq }) => seq > read && !roots.includes(seq));
 
 async function hasLatestOffline(device, conversation) {
   const twin = await device.twin();
