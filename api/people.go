@@ -142,7 +142,7 @@ func (s *Server) findPeople(c *call) error {
 func (s *Server) findMembers(c *call) error {
 	q := &c.query
 	search := account.MemberSearch{
-		Conv: c.conv, Asker: c.reader(), Text: q.nameText(), Page: q.Get("page"),
+		Conv: c.conv, Asker: c.reader(), Guest: c.who.Guest, Text: q.nameText(), Page: q.Get("page"),
 		Offset: int(q.number("offset", 0, chat.LargeChannelMembersMax)), Limit: cmp.Or(int(q.number("limit", 1, membersMax)), membersDefault),
 	}
 	page, err := timed(c, func(ctx context.Context) (account.MemberPage, error) { return s.deps.Accounts.FindMembers(ctx, search) })

@@ -14,8 +14,10 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Card is everything that a profile lookup shows about a user. It is the same for every viewer, except that it is empty for a guest
-// who may not see the user. A front-end caches it for [profileLife], so it must not be used for authorization.
+// Card is everything that a profile lookup shows about a user. It is the same for every viewer but a guest, for whom it has
+// no address, and is empty if they may not see the user.
+//
+// A front-end caches it for [profileLife], so it must not be used for authorization.
 type Card struct {
 	Profile  []byte // JSON, or empty if there is none; must not be modified
 	Data     chat.Data
@@ -34,9 +36,19 @@ func (s *Directory) Card(ctx context.Context, viewer *auth.Principal, u chat.Use
 		return Card{}, err
 	}
 	if needsFresh(viewer, u) {
-		return s.readCard(ctx, u)
+		card, err := s.readCard(ctx, u)
+		return card.shownTo(viewer, u), err
 	}
-	return cachedOne(ctx, s.caches.cards, u, s.readCard)
+	card, err := cachedOne(ctx, s.caches.cards, u, s.readCard)
+	return card.shownTo(viewer, u), err
+}
+
+// shownTo returns the card of the user u without what the viewer may not see.
+func (c Card) shownTo(viewer *auth.Principal, u chat.UserID) Card {
+	if viewer.Guest && viewer.User != u {
+		c.Address = ""
+	}
+	return c
 }
 
 // Cards returns the cards of many users in at most one round trip.
@@ -57,7 +69,7 @@ func (s *Directory) Cards(ctx context.Context, viewer *auth.Principal, users []c
 	cards, err := cached(ctx, s.caches.cards, users, s.readCards)
 	all := make(map[chat.UserID]Card, len(cards))
 	for i, card := range cards {
-		all[users[i]] = card
+		all[users[i]] = card.shownTo(viewer, users[i])
 	}
 	return all, err
 }

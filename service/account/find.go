@@ -30,7 +30,7 @@ const (
 // Search contains the parameters of a user search.
 type Search struct {
 	Asker chat.UserID
-	Guest bool // the caller finds only users with whom they share a conversation
+	Guest bool // the caller finds only users with whom they share a conversation, and learns no email address
 	Text  string
 	Conv  chat.ConvID // restricts the search to this conversation's members; "" searches all visible users
 	Limit int         // at most [usersearch.FoundMax]
@@ -43,8 +43,9 @@ func (s *Directory) FindPeople(ctx context.Context, search Search) (found []user
 		return nil, false, err
 	}
 	q := usersearch.Query{Text: search.Text, Limit: search.Limit, Reach: s.deps.Findable, Within: search.Conv != ""}
-	if search.Guest {
-		q.Reach = max(q.Reach, usersearch.Shared)
+	limit := search.Limit
+	if search.Guest { // with a low limit, a match by address would reveal itself by displacing another match
+		q.Reach, q.Limit, search.Limit = max(q.Reach, usersearch.Shared), usersearch.FoundMax, usersearch.FoundMax
 	}
 	if q.Reach == usersearch.Nobody && !q.Within {
 		return nil, false, nil
@@ -71,7 +72,10 @@ func (s *Directory) FindPeople(ctx context.Context, search Search) (found []user
 	for _, part := range parts {
 		found, partial = append(found, part.people...), partial || part.partial
 	}
-	return bestOf(found, q.Limit), partial || c.partial || c.Truncated, err
+	if search.Guest {
+		found = usersearch.WithoutAddresses(found, q.Text)
+	}
+	return bestOf(found, limit), partial || c.partial || c.Truncated, err
 }
 
 // bestOf sorts matches, and returns the best match of each of the first users.

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
@@ -86,6 +87,32 @@ func TestAddressesOfColleagues(t *testing.T) {
 		h.apply(user.SetSetting{User: shy, Name: user.FindableSetting, Value: []byte(`"shared"`)})
 		if got := h.Addresses(t.Context(), []chat.UserID{open, shy, "mate"}); len(got) != want || want == 1 && got[open] != "open@example.org" {
 			t.Errorf("with %s the addresses are %v", reach, got)
+		}
+	}
+}
+
+// A guest shares a group with a colleague whose provider has supplied an address. The guest can neither read nor guess it.
+func TestGuestsLearnNoAddresses(t *testing.T) {
+	const agent, address = "staff:00u1a2b3c4d5e6f7g8h9", "k.lee@example.org"
+	h := kims(t, usersearch.Everyone)
+	h.name(agent, "Agent Kim")
+	h.apply(user.SetIdentity{User: agent, Identity: user.Identity{Known: true, Address: address}})
+	h.apply(fsmtest.Group("ticket", "ann", newID(), chat.Change{User: agent, Role: chat.Writer}))
+	for guest, want := range map[bool]string{false: address, true: ""} {
+		for _, in := range []chat.ConvID{"", "ticket"} {
+			for _, text := range []string{"agent", address, "k.lee@ex", "lee"} {
+				found, _, err := h.FindPeople(t.Context(), account.Search{Asker: "ann", Guest: guest, Text: text, Conv: in, Limit: 1})
+				if matches := !guest || text == "agent"; err != nil || (len(found) == 1) != matches || matches && found[0].Address != want {
+					t.Errorf("guest %t: %q in %q finds %+v, %v", guest, text, in, found, err)
+				}
+			}
+		}
+		viewer := &auth.Principal{User: "ann", Guest: guest}
+		if card, err := h.Card(t.Context(), viewer, agent); err != nil || !card.Known || card.Address != want {
+			t.Errorf("guest %t: the card is %+v, %v", guest, card, err)
+		}
+		if cards, err := h.Cards(t.Context(), viewer, []chat.UserID{agent}); err != nil || !cards[agent].Known || cards[agent].Address != want {
+			t.Errorf("guest %t: the cards are %+v, %v", guest, cards, err)
 		}
 	}
 }

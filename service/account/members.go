@@ -37,6 +37,7 @@ type Member struct {
 type MemberSearch struct {
 	Conv   chat.ConvID
 	Asker  chat.UserID
+	Guest  bool   // the caller cannot find members by their email addresses
 	Text   string // "" lists all members
 	Page   string // [MemberPage.Next] from the previous page
 	Offset int
@@ -177,6 +178,9 @@ func (s *Directory) bestMembers(ctx context.Context, q MemberSearch, byID []chat
 	byName, err := s.findInLarge(ctx, search)
 	if err != nil {
 		return nil, false, err
+	}
+	if q.Guest {
+		byName.people = usersearch.WithoutAddresses(byName.people, q.Text)
 	}
 	found = membersOf(byID)
 	for _, p := range byName.people {

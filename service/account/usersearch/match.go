@@ -2,6 +2,7 @@ package usersearch
 
 import (
 	"encoding/json"
+	"slices"
 	"strings"
 
 	"golang.org/x/text/unicode/norm"
@@ -34,28 +35,50 @@ func entryOf(l *user.Listing) *entry {
 	if l.Flags&(user.Disabled|user.Deleted) != 0 {
 		return nil
 	}
-	e := &entry{Person: Person{User: l.User, Name: displayName(l), Bot: l.Flags&user.Bot != 0}, key: fsm.KeyOfUser(l.User)}
-	e.Reach = ParseSetting(l.Findable)
-	id := string(l.User)
+	p := Person{User: l.User, Name: displayName(l), Address: l.Address, Bot: l.Flags&user.Bot != 0, Reach: ParseSetting(l.Findable)}
+	if p.Reach == Nobody {
+		p.Address = ""
+		return newEntry(p, nil)
+	}
+	return newEntry(p, l.Handles)
+}
+
+// newEntry builds the entry of a person who has added the given unverified email addresses.
+func newEntry(p Person, handles []string) *entry {
+	e := &entry{Person: p, key: fsm.KeyOfUser(p.User)}
+	id := string(p.User)
 	local := id[strings.IndexByte(id, ':')+1:] // drop the issuer's prefix, which would match all of that issuer's users
 	words, ids := nameWords(e.Name), idMark+identifier(id)+idMark+identifier(local)+idMark
-	if !chat.OpaqueID(l.User) { // the letters of an opaque ID would match by chance
+	if !chat.OpaqueID(p.User) { // the letters of an opaque ID would match by chance
 		words += addressWords(local)
 	}
 	e.order = words[:min(len(words), wordsBytesMax)]
 	if e.order == "" {
 		e.order = "\xff" // users without a name sort last
 	}
-	if e.Reach != Nobody {
-		if e.Address = l.Address; e.Address != "" {
-			words, ids = words+addressWords(e.Address), ids+identifier(e.Address)+idMark
-		}
-		for _, handle := range l.Handles {
-			ids += wholeMark + identifier(handle) + wholeMark
-		}
+	if e.Address != "" {
+		words, ids = words+addressWords(e.Address), ids+identifier(e.Address)+idMark
+	}
+	for _, handle := range handles {
+		ids += wholeMark + identifier(handle) + wholeMark
 	}
 	e.text, e.wordsEnd = words+ids, len(words)
 	return e
+}
+
+// WithoutAddresses returns the results that a search for text would have if nobody had an email address. Omitting the addresses would not
+// be enough, because a caller could guess one letter by letter.
+func WithoutAddresses(found []Person, text string) (kept []Person) {
+	patterns := patternsOf(text)
+	for _, person := range found {
+		person.Address = ""
+		e := newEntry(person, nil)
+		if i := slices.IndexFunc(patterns, func(p pattern) bool { return p.matches(e) }); i >= 0 {
+			person.rank = patterns[i].rank
+			kept = append(kept, person)
+		}
+	}
+	return kept
 }
 
 func displayName(l *user.Listing) string {
