@@ -5,11 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/golang-jwt/jwt/v5"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/spelling"
 )
 
 // minted contains the claims of a token that this server issues.
@@ -136,8 +138,40 @@ func (c *claims) principal() (Principal, error) {
 	if raw, ok := c.raw["chatnode_session"]; ok && json.Unmarshal(raw, &epoch) != nil {
 		return Principal{}, errDevice
 	}
-	guest := epoch != 0 && c.isTrue("chatnode_guest")
+	guest := c.isTrue("chatnode_guest")
+	if _, restricted := c.raw["chatnode_can"]; !restricted {
+		// These are the names of the SDKs' options. Only here, because another issuer may use them for its own purposes.
+		switch {
+		case c.isTrue("confined"):
+			return Principal{}, misplacedRestriction("confined")
+		case c.raw["can"] != nil:
+			return Principal{}, misplacedRestriction("can")
+		case guest && epoch == 0:
+			return Principal{}, misplacedRestriction("chatnode_guest")
+		}
+	}
+	guest = guest && epoch != 0
 	return c.restrict(Principal{User: user, Device: chat.DeviceID(device), Admin: admin, Roles: rolesOf(scope), Epoch: epoch, Expires: end, Guest: guest})
+}
+
+// misplacedRestriction is the error for a token that would have all rights, although one of its claims seems meant to restrict it.
+func misplacedRestriction(claim string) error {
+	msg := fmt.Sprintf(`the token is correctly signed, but its claim %.64q does not restrict it; use "chatnode_can", such as ["read","send"] `+
+		`or {"confined":["read","send"]}`, claim)
+	return chat.E("authenticate", chat.Unauthenticated, msg, nil)
+}
+
+// checkSpelling rejects a token whose issuer seems to have misspelled chatnode_can.
+func (c *claims) checkSpelling() error {
+	for name := range c.raw {
+		if !strings.ContainsAny(name, "cC") { // spares the usual claims the comparison
+			continue
+		}
+		if spelling.Resembles(name, "chatnode_can") || spelling.Resembles(name, "chatnode_confined") {
+			return misplacedRestriction(name)
+		}
+	}
+	return nil
 }
 
 // restrict applies the claim chatnode_can to p. It ignores unknown permissions, which a later version may define. A malformed claim
@@ -145,6 +179,9 @@ func (c *claims) principal() (Principal, error) {
 func (c *claims) restrict(p Principal) (Principal, error) {
 	raw, ok := c.raw["chatnode_can"]
 	if !ok {
+		if err := c.checkSpelling(); err != nil {
+			return Principal{}, err
+		}
 		return p, nil
 	}
 	if list := c.confinedPermissions(); list != nil {

@@ -3,6 +3,7 @@ package auth_test
 import (
 	"context"
 	"encoding/json"
+	"strings"
 	"testing"
 	"time"
 
@@ -63,5 +64,24 @@ func TestConfinedTokens(t *testing.T) {
 	}
 	if _, err := scheme.Mint(auth.Principal{User: "ann", Confined: true, Admin: true}, time.Now(), time.Hour); chat.CodeOf(err) != chat.Invalid {
 		t.Errorf("minting a confined administrator: %v", err)
+	}
+}
+
+// An application means to restrict a token, but gets the claim wrong. The token must not have all rights.
+func TestMisspelledRestrictions(t *testing.T) {
+	key := []byte("a secret for tests only, of 32 bytes and more")
+	scheme, err := auth.NewHS256(key, "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	v := auth.NewVerifier(scheme, time.Now, nil)
+	for claim, valid := range map[string]bool{
+		"chatnode_cann": false, "chatnodeCan": false, "chatnode-can": false, "chatnod_can": false, "chatnode_confined": false,
+		"can": false, "confined": false, "chatnode_guest": false, "chatnode_plan": true, "company": true,
+	} {
+		token, _ := jwt.NewWithClaims(jwt.SigningMethodHS256, jwt.MapClaims{"sub": "ann", "exp": time.Now().Add(time.Hour).Unix(), claim: true}).SignedString(key)
+		if _, err := v.Verify(token); (err == nil) != valid || !valid && !strings.Contains(err.Error(), `use "chatnode_can"`) {
+			t.Errorf("a token with the claim %s: %v", claim, err)
+		}
 	}
 }
