@@ -161,8 +161,8 @@ func (s *Subscription) refusedLocked(err error) {
 	s.endLocked(err)
 }
 
-// readRestLocked fetches the entries that a removed user may still read. The node would have delivered them if s
-// had been open at the time of the removal. The subscription then ends with the error why.
+// readRestLocked fetches the entry that removed the user. The node would have delivered it if s had been open at the
+// time of the removal. The subscription then ends with the error why.
 func (s *Subscription) readRestLocked(why error) {
 	k := &call{op: "subscribe", once: true, req: &wire.HistoryRequest{
 		Header: in(s.conv), After: new(s.next - 1),

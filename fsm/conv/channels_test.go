@@ -155,7 +155,7 @@ func TestHistoryVisibility(t *testing.T) {
 			s.equal(fmt.Sprint(user, " forwards ", seq), s.refusal(reads.SourceQuery{Conv: s.in, User: user, Seq: seq}) == chat.OK, want)
 		}
 	}
-	sees("gone", "[{3 4}]", false, false)
+	sees("gone", "[{4 4}]", false, false)
 	sees("early", "[{3 0}]", false, true)
 	sees("during", "[{5 0}]", false, true)
 	sees("after", "[{9 0}]", false, false)
@@ -170,8 +170,8 @@ func TestHistoryVisibility(t *testing.T) {
 	s.want(chat.Invalid, s.setOptions(conv.Options{ShareHistory: true}))
 	s.ok(s.setOptions(all.Options)) // 12
 	s.ok(s.setOptions(hide))        // 13
-	sees("gone", "[{3 4}]", false, false)
-	sees("during", "[{5 11}]") // a former member can read the history, but downloads no files
+	sees("gone", "[{4 4}]", false, false)
+	sees("during", "[{11 11}]", false, false)
 	sees("after", "[{1 0}]", true, true)
 	s.role(chat.Writer, "during") // 14
 	sees("during", "[{5 11} {14 0}]", false, true)

@@ -70,16 +70,16 @@ func TestSource(t *testing.T) {
 		src := askScene(s, reads.SourceQuery{Conv: s.in, Seq: seq, User: user, Peer: peer})
 		return fmt.Sprint(src.Sender, " ", src.Text, " ", src.Shared)
 	}
-	s.equal("by a former member", ask("cy", "abe"), "bob seen by cy false")
-	s.equal("saved by a former member", ask("cy", "cy"), "bob seen by cy true")
 	s.ok(s.act("bob", chat.Edit, seq, "newest"))
 	s.equal("for a group", ask("ann", ""), "bob newest false")
 	s.equal("for a member", ask("ann", "abe"), "bob newest true")
 	for _, peer := range []chat.UserID{"late", "cy", "stranger"} {
 		s.equal("for "+string(peer), ask("ann", peer), "bob newest false")
 	}
-	s.equal("by a former member after an edit", s.refusal(reads.SourceQuery{Conv: s.in, Seq: seq, User: "cy"}), chat.NotFound)
-	for _, q := range []reads.SourceQuery{{Seq: seq, User: "late"}, {Seq: seq, User: "stranger"}, {Seq: 1, User: "ann"}, {Seq: 999, User: "ann"}} {
+	s.equal("saved", ask("ann", "ann"), "bob newest true")
+	for _, q := range []reads.SourceQuery{
+		{Seq: seq, User: "cy"}, {Seq: seq, User: "late"}, {Seq: seq, User: "stranger"}, {Seq: 1, User: "ann"}, {Seq: 999, User: "ann"},
+	} {
 		q.Conv = s.in
 		s.equal(fmt.Sprint(q), s.refusal(q), chat.NotFound)
 	}

@@ -219,8 +219,9 @@ func TestAnyNumberOfEdits(t *testing.T) {
 			s.role(chat.NoRole, "cy")
 		}
 	}
+	s.role(chat.Writer, "cy")
 	notes := askScene(s, reads.MessagesQuery{Query: reads.Query{Conv: s.in, User: "cy"}}).Notes
-	s.equal("for a member who left after the first edit", notes, []chat.Note{{Seq: msg, Erased: true}})
+	s.equal("for a member who was away after the first edit", notes, []chat.Note{{Seq: msg, Erased: true}})
 	s.equal("text", s.note(msg).Text, "canary 299")
 	s.ok(s.act("bob", chat.Redact, msg, ""))
 	s.equal("rows whose texts stay in files", len(canary.Rows), 0)

@@ -152,7 +152,8 @@ func TestProofBeyondTheReplica(t *testing.T) {
 		{"seq above the size", "ann", 3, 0, 2, chat.Invalid, chat.Invalid},
 		{"seq above the size, both beyond", "ann", 9, 0, 8, chat.Invalid, chat.Invalid},
 		{"old size above the size", "ann", 0, 9, 8, chat.Invalid, chat.Invalid},
-		{"what bob saw", "bob", 1, 0, 3, chat.OK, chat.OK},
+		{"bob's removal", "bob", 3, 0, 3, chat.OK, chat.OK},
+		{"what bob saw as a member", "bob", 1, 0, 3, chat.Invalid, chat.Invalid},
 		{"what bob may not see", "bob", 1, 0, 4, chat.Behind, chat.Invalid},
 		{"a stranger", "eve", 2, 0, 4, chat.NotFound, chat.NotFound},
 	}

@@ -353,9 +353,9 @@ func TestHistoryIsCutByIntervals(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		wantFormer, wantAgain := []chat.Seq{3, 4, 5}, []chat.Seq{3, 4, 5, 7, 8}
+		wantFormer, wantAgain := []chat.Seq{5}, []chat.Seq{3, 4, 5, 7, 8}
 		if policy == chat.AllHistory {
-			wantFormer, wantAgain = []chat.Seq{1, 2, 3, 4, 5}, []chat.Seq{1, 2, 3, 4, 5, 6, 7, 8}
+			wantAgain = []chat.Seq{1, 2, 3, 4, 5, 6, 7, 8}
 		}
 		if diff := cmp.Diff(wantFormer, seqs(former)); diff != "" || former.Head != 5 || former.After {
 			t.Errorf("policy %d, removed: head %d, after %v (-want +got):\n%s", policy, former.Head, former.After, diff)

@@ -67,8 +67,8 @@ func (a *action) beginAnew() (fsm.Result, error) {
 	return res, cmp.Or(err, a.m.changeMarks(a.h, changes, chat.MemberAdded, false))
 }
 
-// becomeStranger deletes the user's member row. It also deletes the row of a former member, who could otherwise still read the
-// history of their membership.
+// becomeStranger deletes the user's member row. It also deletes the row of a former member, who would otherwise regain the
+// history of their membership by joining again.
 func (a *action) becomeStranger(role chat.Role, behind bool) (fsm.Result, error) {
 	m, h, changes := a.m, a.h, []chat.Change{{User: a.user}}
 	if err := m.stopWebhooks(h, []chat.UserID{a.user}, nil); err != nil {

@@ -71,7 +71,7 @@ func (c *Conversation) Replies(thread chat.Seq) (list []chat.Entry) {
 
 // message returns the message seq if the user may act on it, and otherwise nil.
 func (c *Conversation) message(u chat.UserID, seq chat.Seq) *chat.Entry {
-	visible := c.permitted(u)
+	visible := c.ofMemberships(u) // a former member may still delete their own messages
 	if c.rights.App || c.alwaysShared() {
 		visible = c.Entries
 	}

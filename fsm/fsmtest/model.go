@@ -114,8 +114,17 @@ func (c *Conversation) Standings() map[chat.UserID]*Standing {
 // Visible are the entries that a user may see, as the user gets them.
 func (c *Conversation) Visible(u chat.UserID) []chat.Entry { return c.withoutReplaced(c.permitted(u)) }
 
-// permitted returns the entries that a user may see, as they are stored.
-func (c *Conversation) permitted(u chat.UserID) (out []chat.Entry) {
+// permitted are the entries that a user may see, as they are stored. A former member sees only the entry that ended their membership.
+func (c *Conversation) permitted(u chat.UserID) []chat.Entry {
+	seen := c.ofMemberships(u)
+	if len(seen) > 0 && !c.Shown().Open && !c.Standings()[u].member() {
+		return seen[len(seen)-1:]
+	}
+	return seen
+}
+
+// ofMemberships are the entries that a user may see, or could see as a member.
+func (c *Conversation) ofMemberships(u chat.UserID) (out []chat.Entry) {
 	if c.Restriction(u).Banned {
 		return nil
 	}

@@ -23,6 +23,9 @@ func OwnClock() bool { return chosen == "ownclock" }
 // NoAccess injects a bug that lets former members read the whole conversation.
 func NoAccess() bool { return chosen == "noaccess" }
 
+// KeepHistory injects a bug that lets former members read the entries from before their removal.
+func KeepHistory() bool { return chosen == "keephistory" }
+
 // NoOrder makes the SDK forget a message after reporting to the sender that it failed.
 func NoOrder() bool { return chosen == "noorder" }
 

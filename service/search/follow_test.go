@@ -93,15 +93,14 @@ func TestLongTexts(t *testing.T) {
 	}
 }
 
-// TestTitleOfBefore: who has left a conversation finds it by the title that it had then.
-func TestTitleOfBefore(t *testing.T) {
+// A member is mentioned and then removed. They find the message neither by its text nor among their mentions.
+func TestFormerMemberFindsNothing(t *testing.T) {
 	r := newReplica(t)
 	r.apply(fsmtest.Group("tea", "ann", r.id(), chat.Change{User: "bob", Role: chat.Writer}))
 	m := fsmtest.Send("tea", "ann", r.id(), "@bob the kettle")
 	m.Mentions = []chat.UserID{"bob"}
 	r.apply(m)
 	r.apply(fsmtest.Change("tea", "ann", r.id(), chat.NoRole, "bob"))
-	r.apply(retitle("tea", r.id(), "without bob"))
 	v, err := r.state.View()
 	if err != nil {
 		t.Fatal(err)
@@ -110,8 +109,8 @@ func TestTitleOfBefore(t *testing.T) {
 	for _, q := range []search.Query{{Mentions: true}, {Terms: search.Terms{Phrases: []string{"kettle"}}}} {
 		q.User, q.Limit = "bob", 10
 		f, err := r.index.Find(v, group, q)
-		if err != nil || len(f.Hits) != 1 || f.Hits[0].Title != "a group" {
-			t.Errorf("%+v finds %+v, %v, want the title of before", q, f.Hits, err)
+		if err != nil || len(f.Hits) != 0 {
+			t.Errorf("%+v finds %+v, %v, want nothing", q, f.Hits, err)
 		}
 	}
 }

@@ -43,7 +43,7 @@ func TestOperators(t *testing.T) {
 	for _, index := range []string{"lagging", "current"} {
 		for user, queries := range map[chat.UserID]map[string]int{
 			"ann": {"cities": 3, `"cities"`: 1, "city in:secret": 2, "city from:me -in:other": 1, "has:file": 1, "has:link": 1, "in:tea -filler": 2},
-			"bob": {`in:"Tea time"`: 1, "in:secret": 0, "-in:secret": 1, "in:other": 0, "in:missing": 0, "has:link": 0},
+			"bob": {`in:"Tea time"`: 0, "in:secret": 0, "-in:secret": 0, "in:other": 0, "in:missing": 0, "has:link": 0},
 		} {
 			for text, want := range queries {
 				if got := r.find(withOperators(t, user, text)); len(got) != want {

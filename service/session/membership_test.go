@@ -3,6 +3,7 @@ package session_test
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 
@@ -45,6 +46,15 @@ func (l *life) owed(from, head chat.Seq) (want []chat.Seq, end chat.Seq) {
 		}
 	}
 	return want, end
+}
+
+// cutShort adapts the owed entries to a subscriber who was behind while bob was not a member, and so got only his latest removal next.
+func (l *life) cutShort(owed, got []chat.Seq) []chat.Seq {
+	last := len(got) - 1
+	if last < 0 || last >= len(owed) || got[last] < owed[len(owed)-1] || !slices.Contains(l.left, got[last]) {
+		return owed
+	}
+	return append(owed[:last], got[last])
 }
 
 // TestSubscribeWhileMembershipChanges adds and removes a user, over and over, who
@@ -113,12 +123,12 @@ func membershipChanges(t *testing.T, seed uint64, level fsm.Level) {
 			continue // he was no member then
 		}
 		want, end := lives[v.conv].owed(v.from, opened.Head)
-		v.d.Await("all that is owed", func(got []wire.Reply) bool {
-			seqs := sessiontest.Seqs(got, v.conv)
-			return len(seqs) >= len(want)
-		})
-		if end != 0 {
+		if end == 0 {
+			v.d.Await("all that is owed", func(got []wire.Reply) bool { return len(sessiontest.Seqs(got, v.conv)) >= len(want) })
+		} else {
 			v.d.Find("the end of the subscription", func(r *wire.Reply) bool { return r.Type == wire.Unsubscribed && r.Code == chat.NotFound })
+			want = lives[v.conv].cutShort(want, sessiontest.Seqs(v.d.Got(), v.conv))
+			end = want[len(want)-1]
 			if lives[v.conv].policy == chat.FromJoin { // else a later return shows all that came between
 				noHeadAbove(t, v.d, end)
 			}

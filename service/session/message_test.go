@@ -2,7 +2,6 @@ package session_test
 
 import (
 	"fmt"
-	"reflect"
 	"testing"
 
 	"github.com/chatnode/chatnode/chat"
@@ -56,8 +55,8 @@ func TestMessagesChangeLive(t *testing.T) {
 	})
 }
 
-// TestFormerMemberSeesNoLaterText: what is made of a message after somebody's removal is not for him.
-func TestFormerMemberSeesNoLaterText(t *testing.T) {
+// A message is edited before and after a member's removal. The former member gets neither text.
+func TestFormerMemberSeesNoText(t *testing.T) {
 	c := sessiontest.New(t)
 	c.Do(t, fsm.RaiseLevel{To: fsm.Level2})
 	c.Room(t, "a", "bob")
@@ -75,8 +74,8 @@ func TestFormerMemberSeesNoLaterText(t *testing.T) {
 	bob := sessiontest.Login(t, sessiontest.Config(), c.Deps(), "bob", "phone")
 	bob.Send(`{"type":"history","ref":1,"conv":"a","view":"messages"}`)
 	page := bob.Answer(1)
-	if want := []chat.Note{{Seq: 2, Erased: true}}; !reflect.DeepEqual(page.Notes, want) || !page.Entries[1].Erased() {
-		t.Errorf("bob reads %+v with %+v, want neither version of the edited message, and no reactions", page.Entries, page.Notes)
+	if len(page.Notes) != 0 || len(page.Entries) != 1 || page.Entries[0].Type != chat.MemberRemoved {
+		t.Errorf("bob reads %+v with the notes %+v, want only his removal", page.Entries, page.Notes)
 	}
 }
 

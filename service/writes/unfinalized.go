@@ -111,9 +111,14 @@ func (e edge) checkLink(ctx context.Context, code string) fsm.Result {
 	return fsm.Result{}
 }
 
-// leftAsReader returns the entry in which a former reader left, or 0 if the end of the history that they can see shows no such thing.
+// leftAsReader returns the entry in which a former reader left, or 0 if the entries before their departure show no such thing.
 func (e edge) leftAsReader(ctx context.Context, user chat.UserID) (left chat.Seq) {
 	q := reads.Query{Conv: e.conv, User: user, Freshness: reads.Freshness{Level: wire.Linearizable}}
+	own, err := router.Ask(ctx, e.backend, q)
+	if err != nil {
+		return 0
+	}
+	q.All, q.Mode, q.Seq = true, reads.Before, own.Head+1 // a former member cannot read these entries
 	for range historyPagesMax {
 		page, err := router.Ask(ctx, e.backend, q)
 		for _, entry := range slices.Backward(page.Entries) {

@@ -207,7 +207,7 @@ func TestSharedHistory(t *testing.T) {
 		t.Errorf("after the removal, the subscription delivers %+v, %v", e, err)
 	}
 	sees("cy", "10-12", 1)
-	if got := c.must(t, "bob", "team", new(verbs["history"])).outcome; got != "1-11" {
-		t.Errorf("the former member reads %s, want 1-11", got)
+	if got := c.must(t, "bob", "team", new(verbs["history"])).outcome; got != "11-11" {
+		t.Errorf("the former member reads %s, want only their removal", got)
 	}
 }

@@ -15,7 +15,7 @@ import (
 const everywhere = `
                  owner          admin          writer         reader         back           former    stranger  visitor
 
-history          1-6            1-6            1-6            1-6            1-3,5-6        1-3       not_found 1-6
+history          1-6            1-6            1-6            1-6            1-3,5-6        3-3       not_found 1-6
 long poll        nothing        nothing        nothing        nothing        nothing        nothing   not_found nothing
 subscribe        1-6            1-6            1-6            1-6            1-3,5-6        not_found not_found 1-6
 info             ok             ok             ok             ok             ok             not_found not_found ok
@@ -24,7 +24,7 @@ proof            ok             ok             ok             ok             ok 
 proof of 6       ok             ok             ok             ok             ok             invalid   not_found ok
 
 send             ok             ok             ok             forbidden      ok             not_found not_found forbidden
-messages         1-6            1-6            1-6            1-6            1-3,5-6        1-3       not_found 1-6
+messages         1-6            1-6            1-6            1-6            1-3,5-6        3-3       not_found 1-6
 edit             ok             forbidden      forbidden      forbidden      forbidden      not_found not_found forbidden
 react            ok             ok             ok             forbidden      ok             not_found not_found forbidden
 add emoji        ok             ok             ok             forbidden      ok             not_found not_found forbidden
@@ -41,7 +41,7 @@ upload           ok             ok             ok             forbidden      ok 
 report           ok             ok             ok             ok             ok             not_found not_found ok
 erase all        ok             ok             forbidden      forbidden      forbidden      not_found not_found forbidden
 
-timeline         1-6            1-6            1-6            1-6            1-3,5-6        1-3       not_found 1-6
+timeline         1-6            1-6            1-6            1-6            1-3,5-6        3-3       not_found 1-6
 answers          nothing        nothing        nothing        nothing        nothing        nothing   not_found nothing
 reacted          nothing        nothing        nothing        nothing        nothing        nothing   not_found nothing
 answer 6         ok             ok             ok             forbidden      ok             not_found not_found forbidden
@@ -153,7 +153,7 @@ close            ok             forbidden      forbidden      forbidden      for
 const sharedGroups = `
                  admin          writer         back           former         stranger
 
-history          1-6            1-6            1-6            1-3            not_found
+history          1-6            1-6            1-6            3-3            not_found
 subscribe        1-6            1-6            1-6            not_found      not_found
 call everyone    ok             forbidden      forbidden      not_found      not_found
 hide history     ok             forbidden      forbidden      not_found      not_found

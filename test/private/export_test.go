@@ -68,7 +68,7 @@ func exports(s *scene) {
 	s.same("counts and the file", []any{sum.Entries, sum.Erased, sum.Signed, strings.Contains(all, "plan.txt")}, []any{uint64(last), uint64(1), uint64(6), true})
 	former, _ := cy.export()
 	_, texts = clearLines(former)
-	s.same("of a former member", texts, []string{odd, "edited", "👍", ""})
+	s.same("of a former member", len(texts), 0)
 	_, sum = bob.stranger().export()
 	s.same("of a device that is not let in", []uint64{sum.Signed, sum.Unreadable}, []uint64{0, 6})
 }

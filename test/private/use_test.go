@@ -243,7 +243,7 @@ func members(s *scene) {
 	must(ann.ChangeMembers(s.ctx, s.conv, chat.Change{User: bob.user}))
 	cy.say("2")
 	cy.reads("1", "2")
-	bob.reads("1")
+	bob.reads()
 	s.code(second(bob.Send(s.ctx, client.Message{Conv: s.conv, Text: "still here"})), chat.Forbidden)
 	must(bob.Erase(s.ctx, s.conv, own))
 	must(ann.TransferOwnership(s.ctx, s.conv, cy.user))

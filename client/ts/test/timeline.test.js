@@ -49,7 +49,8 @@ test("a timeline applies changes, loads older messages and is shared", async (t)
   assert.equal(reloaded.entry.text, "*newer*", "the server no longer returns the text that was sent");
   assert.deepEqual({ ...reloaded, entry: messages.at(-1).entry }, messages.at(-1));
   await ann.members(conv, [{ user: "bob", role: "none" }]);
-  assert.equal((await until(({ status }) => status === "failed")).error.code, "not_found");
+  const removed = await until(({ status }) => status === "failed");
+  assert.deepEqual([removed.error.code, removed.messages], ["not_found", []]);
 });
 
 test("a timeline survives an immediate resubscription, and releases its subscription at the end", async (t) => {

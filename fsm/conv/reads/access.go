@@ -36,8 +36,8 @@ func notFound(op string) error {
 
 const bannedText = "you are banned from this conversation"
 
-// checkBan returns an error if the user is banned. A ban also hides the entries of earlier memberships. The error code is the one that
-// every caller already treats as the end of a user's access.
+// checkBan returns an error if the user is banned. A ban hides even a public channel. The error code is the one that every caller
+// already treats as the end of a user's access.
 func (in *reading) checkBan(op string, user chat.UserID, role chat.Role) error {
 	if role != chat.NoRole {
 		return nil
@@ -57,6 +57,9 @@ func isBan(err error) bool {
 
 // open loads a conversation and determines which entries the user may read. A user who has never been a member gets the
 // same error as for a conversation that does not exist.
+//
+// A former member may read only the entry that ended their membership, from which their clients learn of it. Leaving counts like a
+// removal, or someone who was added by mistake could keep the history by leaving first.
 func open(op string, r fsm.Reader, group uint32, conv chat.ConvID, user chat.UserID, all bool) (reading, error) {
 	in := reading{r: r, prefix: rows.PrefixOf(group, string(conv))}
 	if !chat.ValidConvID(conv) {
@@ -85,8 +88,12 @@ func open(op string, r fsm.Reader, group uint32, conv chat.ConvID, user chat.Use
 			return in, err
 		}
 		in.see, in.joined = row.Widen(member.Access), member.Role != chat.NoRole
-		if public {
+		switch {
+		case public:
 			in.see = rows.Access{Role: max(member.Role, chat.Reader), Intervals: []rows.Interval{{From: 1}}}
+		case !in.joined && len(member.Intervals) > 0 && !sabotage.KeepHistory():
+			removal := member.Intervals[len(member.Intervals)-1].To
+			in.see.Intervals = []rows.Interval{{From: removal, To: removal}}
 		}
 		if sabotage.NoAccess() {
 			in.see.Intervals = []rows.Interval{{From: 1}}

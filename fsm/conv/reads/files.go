@@ -78,7 +78,7 @@ func readFileAccess(r fsm.Reader, group uint32, conv chat.ConvID, q FileAsk) (a 
 		return a, err
 	}
 	f, sent, err := rows.ReadFile(r, group, rows.FileKeyOf(conv, q.File))
-	a = FileAccess{Member: true, Writes: in.row.RoleMay(in.see.Role, rows.Post), Sent: sent, Reads: sent && in.see.Sees(f.Seq)}
+	a = FileAccess{Member: true, Writes: in.row.RoleMay(in.see.Role, rows.Post), Sent: sent, Reads: sent && (in.see.Sees(f.Seq) || sabotage.FileLeak())}
 	a.Frozen = in.row.Frozen(rows.ByUser, rows.Post)
 	if a.Reads {
 		a.File = f

@@ -1,5 +1,5 @@
 // Package reads serves read-only queries about conversations from their stored rows, and encodes the queries and
-// responses for forwarding between nodes. A user sees only the entries within that user's membership intervals.
+// responses for forwarding between nodes. A member sees only the entries within their membership intervals.
 package reads
 
 import (

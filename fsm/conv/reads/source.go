@@ -88,10 +88,7 @@ func answerSource(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID, req 
 	}
 	s := Source{
 		Sender: chat.UserID(e.Sender), ContentType: string(e.ContentType), Text: string(e.Text), Structure: string(e.Title),
-		TimeMS: cmp.Or(textOf(&e).OriginalTimeMS(), e.TimeMS), Shared: in.row.Open,
-	}
-	if in.current() { // a former member must not learn the current title
-		s.Title = in.row.Title
+		TimeMS: cmp.Or(textOf(&e).OriginalTimeMS(), e.TimeMS), Shared: in.row.Open, Title: in.row.Title,
 	}
 	note, err := rows.ReadNote(r, &in.prefix, q.Seq)
 	if err != nil {
@@ -109,8 +106,7 @@ func answerSource(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID, req 
 		if err != nil {
 			return dst, err
 		}
-		// Only members may learn who the other members are and what the conversation's title is.
-		s.Shared = q.Peer == q.User || in.current() && peer.Role != chat.NoRole && in.row.Widen(peer.Access).Sees(q.Seq)
+		s.Shared = q.Peer == q.User || peer.Role != chat.NoRole && in.row.Widen(peer.Access).Sees(q.Seq)
 	}
 	return flat.Encode(dst, s.walk), nil
 }

@@ -62,10 +62,8 @@ type Texts struct{ in reading }
 // OpenTexts opens a conversation for searching by a user. It fails with not_found if the user has never been a member.
 func OpenTexts(r fsm.Reader, group uint32, id chat.ConvID, user chat.UserID) (*Texts, error) {
 	in, err := open(opTexts, r, group, id, user, false)
-	if err == nil && in.see.Role == chat.NoRole { // a former member sees the title as of their removal
-		var k rows.Mark
-		k, _, err = rows.ReadMark(r, group, user, id)
-		in.row.Title = k.Title
+	if in.see.Role == chat.NoRole { // a former member has no texts, and must not learn a later title from an `in:` operator
+		in.row.Title = ""
 	}
 	return &Texts{in}, err
 }

@@ -1,6 +1,9 @@
 package check
 
-import "math"
+import (
+	"math"
+	"slices"
+)
 
 // access describes each user's permissions, as derived from the log.
 type access struct {
@@ -8,8 +11,8 @@ type access struct {
 	spans map[string][]interval // user → memberships in order
 }
 
-// interval is one period of membership, from the entry that added the user to the entry that removed them. Both entries are
-// visible to the user. The field to is 0 until the user is removed.
+// interval is one period of membership, from the entry that added the user to the entry that removed them. The field to is 0
+// until the user is removed. From then on, they may read only that entry, unless they become a member again.
 type interval struct {
 	from, to uint64
 	asked    int64 // when the entry that added was first sent; the least number when nobody sent it
@@ -81,6 +84,39 @@ func (a *access) visibleBy(user string, seq uint64, at int64) bool {
 	return false
 }
 
+// removes reports whether the entry at seq ended a membership of the user.
+func (a *access) removes(user string, seq uint64) bool {
+	return slices.ContainsFunc(a.spans[user], func(s interval) bool { return s.to == seq })
+}
+
+// removedThroughout returns the entry that removed the user of op, if it was confirmed before the call and nobody asked to add the user
+// again before the return. Otherwise it returns 0.
+func (a *access) removedThroughout(steps []fact, op *Op) uint64 {
+	var removal uint64
+	for _, s := range a.spans[op.User] {
+		if s.asked <= op.Return {
+			removal = s.to
+		}
+	}
+	if since, ok := firstSight(steps, removal); ok && since < op.Call {
+		return removal
+	}
+	return 0
+}
+
+// readsAfterRemoval reports linearizable reads that showed a former member entries from before their removal.
+func (c *conv) readsAfterRemoval() {
+	steps := c.certain(math.MaxInt64)
+	for _, op := range c.ops {
+		if op.Kind != Read || op.Outcome != OK || len(op.Entries) == 0 {
+			continue
+		}
+		if removal := c.access.removedThroughout(steps, op); op.Entries[0].Seq < removal {
+			c.bad(Leak, "op %d (%s) showed seq %d to %s, who had been removed by seq %d", op.ID, op.Kind, op.Entries[0].Seq, op.User, removal)
+		}
+	}
+}
+
 // next is the first visible seq at or after seq, up to head; 0 if there is none.
 func (a *access) next(user string, seq, head uint64) uint64 {
 	for ; seq <= head; seq++ {
@@ -98,6 +134,7 @@ func (a *access) constant(user string) bool {
 }
 
 func (c *conv) leaks() {
+	c.readsAfterRemoval()
 	for _, op := range c.ops {
 		if op.Outcome != OK {
 			continue

@@ -184,6 +184,15 @@ func TestPlanted(t *testing.T) {
 		{"stream goes on after a removal", Leak, false, func(w *world) {
 			w.h.Streams[0].User = "guest1"
 		}},
+		{"history after a removal", Leak, false, func(w *world) {
+			add := w.admission("c0")
+			removal := w.h.Ops[slices.IndexFunc(w.h.Ops, func(op Op) bool {
+				ends := op.Kind == Members && op.Outcome == OK && op.Changes[0] == Change{User: add.Changes[0].User}
+				return ends && op.Conv == "c0" && op.Seq > add.Seq
+			})]
+			w.h.Ops = append(w.h.Ops, Op{ID: 1 << 40, Kind: Read, Conv: "c0", User: add.Changes[0].User, Outcome: OK,
+				Call: removal.Return + 1, Return: removal.Return + 2, From: add.Seq, Limit: 1, Entries: []Seen{w.finals[0].Replicas["n1"][add.Seq-1].Seen}})
+		}},
 		{"history before the admission", Leak, false, func(w *world) {
 			w.everywhere("c0", func(l []Entry) []Entry { l[0].All = true; return l })
 			add := w.admission("c0")

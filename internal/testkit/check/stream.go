@@ -34,6 +34,7 @@ func (r *replay) entry(d Delivery) {
 	case d.Seq <= r.covered || d.Seq < r.want:
 		r.bad(Repeat, "stream %d delivered seq %d when %d was due", r.s.ID, d.Seq, r.want)
 		return
+	case r.access.removes(r.s.User, d.Seq): // the removal hides the entries that the subscriber had not received yet
 	case r.want != 0 && d.Seq > r.want && r.access.visible(r.s.User, d.Seq): // else it is reported as a leak
 		r.bad(Gap, "stream %d delivered seq %d when %d was due", r.s.ID, d.Seq, r.want)
 	}

@@ -386,8 +386,7 @@ func (s exchange) removal() {
 		s.Fatal(err)
 	}
 	wait(http.StatusNotFound, paths...)
-	call[bool](s.bob, "press", "a.paper", "prices.pdf")
-	call[string](s.bob, "says", ".paper.lost", "This file is not available")
+	call[bool](s.bob, "gone", "a.paper") // the removal takes the messages off the screen
 
 	wait(http.StatusOK, "/v1/users/ann/picture")
 	call[bool](s.bob, "showList")

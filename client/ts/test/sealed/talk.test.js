@@ -62,7 +62,7 @@ test("a client without the option writes nothing there, and bad input is refused
   assert.deepEqual(await texts(ann, conv), ["🫖".repeat(74_000)]);
 });
 
-test("who comes reads by the policy, who goes reads nothing new, and writers notice neither", async (t) => {
+test("who comes reads by the policy, who goes reads nothing, and writers notice neither", async (t) => {
   const [ann, bob, cy] = await people(t, "ann", "bob", "cy");
   for (const [policy, before] of [["all", ["one"]], ["from_join", []]]) {
     const conv = await group(ann, [bob], { policy });
@@ -75,7 +75,7 @@ test("who comes reads by the policy, who goes reads nothing new, and writers not
     await cy.chat.send({ conv, text: "five" });
     await ann.chat.alter(conv, { title: "Coffee" });
     assert.deepEqual(await texts(cy, conv), [...before, "two", "three", "four", "five"]);
-    assert.deepEqual(await texts(bob, conv), ["one", "two", "three", "four"]);
+    assert.deepEqual(await texts(bob, conv), []);
     assert.equal((await cy.chat.info(conv)).title, "Coffee");
     await ann.chat.members(conv, [{ user: bob.user, role: "reader" }]);
     await ann.chat.send({ conv, text: "six" });
