@@ -117,7 +117,9 @@ func New(cfg Config, deps Deps) (*Server, error) {
 	}
 	s := &Server{
 		cfg: cfg, deps: deps, echo: echo.New(),
-		changes: writes.Changes{Backend: deps.Backend, Presence: deps.Presence, UserGroups: deps.Sender.UserGroups(), Wait: cfg.ProposeWait},
+		changes: writes.Changes{
+			Backend: deps.Backend, Presence: deps.Presence, UserGroups: deps.Sender.UserGroups(), Pairs: deps.Sender.Pairs(), Wait: cfg.ProposeWait,
+		},
 		slots:   make(chan struct{}, cfg.RequestsMax),
 		waiters: make(chan struct{}, cfg.WaitersMax), transfers: make(chan struct{}, cfg.TransfersMax),
 		drain: drain{begun: make(chan struct{})}, always: make(map[string]bool),

@@ -195,9 +195,12 @@ type Invitation struct {
 	Uses    int         // how many users can join with it; 0 means 100
 	Expires time.Time   // expiry time; zero means 7 days from now
 
-	// Guest makes the people who register with the invitation guests, who can use only the conversations that they were added to. It does
-	// not change existing accounts. It requires the server feature "guests".
+	// Guest makes the people who register with the invitation guests, who can use only the conversations that they were added to. That is
+	// the default, except for a public channel. It does not change existing accounts. It requires the server feature "guests".
 	Guest bool
+
+	// Member makes them full members instead, who can read all public channels. Guest takes precedence.
+	Member bool
 }
 
 // Invite creates an invitation and returns it with its defaults filled in. The caller must be an admin of the
@@ -212,7 +215,7 @@ func (c *Client) Invite(ctx context.Context, i Invitation) (Invitation, error) {
 		}
 	}
 	i.Uses = cmp.Or(i.Uses, 100)
-	req := &wire.InviteRequest{Header: in(i.Conv), Code: i.Code, Role: i.Role, Uses: new(uint64(max(i.Uses, 0))), Guest: i.Guest}
+	req := &wire.InviteRequest{Header: in(i.Conv), Code: i.Code, Role: i.Role, Uses: new(uint64(max(i.Uses, 0))), Guest: i.Guest, Member: i.Member}
 	if !i.Expires.IsZero() {
 		req.ExpiresMS = i.Expires.UnixMilli()
 	}

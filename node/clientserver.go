@@ -88,6 +88,7 @@ func (n *base) startClientServer(ctx context.Context, client net.Listener, feeds
 		Identities:    n.identities(),
 		Reports:       writes.NewReports(b, chat.ConvID(n.cfg.Reports.Conv)),
 		BeforeSend:    n.startBeforeSend(),
+		Pairs:         writes.NewPairs(b),
 		UserGroups:    usergroup.NewExpander(b, b.RoundTrip()),
 
 		CheckRecipients: n.accounts.CheckRecipients,

@@ -473,7 +473,7 @@ func (v *InviteRequest) appendFields(dst []byte) []byte {
 		dst = append(dst, `,"code":`...)
 		dst = AppendString(dst, string(v.Code))
 	}
-	if v.Guest {
+	if v.Guest || v.Member {
 		dst = append(dst, `,"guest":`...)
 		dst = strconv.AppendBool(dst, v.Guest)
 	}

@@ -16,7 +16,23 @@ var riskyFields = [...]struct {
 	{Create, fPost, []string{"post"}},
 	{Create, fInvite, []string{"invite"}},
 	{Create, fEveryone, []string{"everyone"}},
-	{Invite, fRole, []string{"role"}},
+	{Create, fPolicy, []string{"policy", "history_policy"}},
+	{Create, fMembersMax, []string{"members_max", "max_members"}},
+	{Alter, fOpen, []string{"open", "public", "private"}},
+	{Alter, fListed, []string{"listed", "unlisted"}},
+	{Alter, fPolicy, []string{"policy", "history_policy"}},
+	{Alter, fPost, []string{"post"}},
+	{Alter, fInvite, []string{"invite"}},
+	{Alter, fEveryone, []string{"everyone"}},
+	{Alter, fPinMessages, []string{"pin_messages"}},
+	{Alter, fSetTopic, []string{"set_topic"}},
+	{Alter, fArchived, []string{"archived"}},
+	{Alter, fMembersMax, []string{"members_max", "max_members"}},
+	{Alter, fRetentionMS, []string{"retention_ms", "retention"}},
+	{Alter, fSlowMS, []string{"slow_ms", "slow"}},
+	{Set, fBlocked, []string{"blocked", "block"}},
+	{Invite, fGuest, []string{"guest", "as_guest", "guest_only"}},
+	{Invite, fRole, []string{"role", "reader", "read_only"}},
 	{Invite, fUses, []string{"uses", "max_uses"}},
 	{Invite, fExpires, []string{"expires", "expires_ms", "expires_at", "expires_in"}},
 	{MarkThread, fTarget, []string{"target", "thread", "seq"}},
@@ -42,10 +58,17 @@ func (d *Decoder) noteUnknown(key string) {
 	}
 }
 
+// noteUnknownInMark rejects a misspelling of the field that keeps a read position from the other members.
+func (d *Decoder) noteUnknownInMark(key string) {
+	if len(key) <= misspellingBytesMax && d.p.peek() == 't' && spelling.Resembles(key, "private") {
+		d.refuse("a mark", `has an unknown field; did you mean "private"?`)
+	}
+}
+
 // refuseMisspelled rejects the current request if it lacks a field that one of its unknown fields resembles.
 func (d *Decoder) refuseMisspelled(given *fieldSet) {
 	for _, r := range riskyFields {
-		if d.resembled.has(r.field) && !given.has(r.field) {
+		if r.of == d.reading && d.resembled.has(r.field) && !given.has(r.field) {
 			d.refuse("the request", `has an unknown field; did you mean "`+r.names[0]+`"?`)
 		}
 	}

@@ -190,6 +190,7 @@ func (d *Decoder) readMark(name string, v *Mark) {
 		case "private":
 			v.Private = d.bool(key)
 		default:
+			d.noteUnknownInMark(key)
 			d.p.skip()
 		}
 	}
@@ -2472,6 +2473,7 @@ func (d *Decoder) readRequest(o *members, req Request) {
 			case "guest":
 				if o.given(d, fGuest) {
 					v.Guest = d.bool(key)
+					v.Member = !v.Guest
 				}
 				continue
 			}

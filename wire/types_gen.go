@@ -590,7 +590,8 @@ type InviteRequest struct {
 	Uses      *uint64 // How many users can accept the invitation. 0 revokes it.
 	ExpiresMS int64
 	Code      string
-	Guest     bool // Set to true to make the people who register with the invitation guests. Requires the feature guests.
+	Guest     bool // Whether the people who register with the invitation become guests. The default is true, except for a public channel. Requires the feature guests.
+	Member    bool // The field guest is false, as opposed to omitted.
 }
 
 // Type implements [Request].

@@ -116,9 +116,14 @@ func (m *Machine) mayWrite(h *hot, user []byte, role chat.Role) (res fsm.Result,
 	}
 	blocked, err := m.blocked(h, user)
 	if blocked {
-		res = fsm.Refuse(chat.Forbidden, "this user does not accept messages from you").WithReason(chat.ReasonBlocked)
+		res = Blocked()
 	}
 	return res, err
+}
+
+// Blocked is the rejection of a write whose only recipient has blocked its author.
+func Blocked() fsm.Result {
+	return fsm.Refuse(chat.Forbidden, "this user does not accept messages from you").WithReason(chat.ReasonBlocked)
 }
 
 // slowed refuses a message that comes too soon after the one before. The same one is taken later.

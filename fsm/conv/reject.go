@@ -7,7 +7,8 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// Reject records that the before-send webhook rejected a message, an edit or a reaction. It contains neither the text nor the reason.
+// Reject records that the before-send webhook or a block in another Raft group rejected a message, an edit or a reaction. It contains
+// neither the text nor the reason.
 //
 // The webhook may allow one attempt of a message and reject another, and the attempts may be on different nodes. The first one in the log
 // decides: if the message exists, Reject returns its acknowledgment, and otherwise every later attempt is rejected.

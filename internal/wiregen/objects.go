@@ -257,7 +257,7 @@ var feedPage = declared("FeedPage", "contains the latest entries of one conversa
 var mark = declared("Mark", "is the caller's read and delivery position in a conversation.",
 	conv, optional("read", seq, "The sequence number of the last entry that the user has read."), optional("delivered", seq,
 		"The sequence number of the last entry that the user has received."), optional("private", boolean, "If true, other members do not see this position."),
-).allowRepeats()
+).allowRepeats().noteUnknown("noteUnknownInMark")
 
 var memberMark = declared("MemberMark", "is another member's read and delivery position (a read receipt).",
 	user, optional("read", seq, "The sequence number of the last entry that the user has read."), optional("delivered",

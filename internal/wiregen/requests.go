@@ -129,8 +129,8 @@ var requests = []*object{
 		optional("uses", pointer(number.max(limit("UsesMax"))), "How many users can accept the invitation. 0 revokes it."),
 		optional("expires", unixMS),
 		optional("code", inviteCode),
-		optional("guest", boolean, "Set to true to make the people who register with the invitation guests. Requires the feature guests."),
-	),
+		inviteGuest(),
+	).withFields("Member bool // The field guest is false, as opposed to omitted.\n"),
 	request("accept", "joins a conversation with an invitation code, or a channel of the channel directory. The server responds with ack.",
 		conv, id,
 		always("code", inviteCode, "The invitation code. Required unless listed is set.").when("!v.Listed"),
@@ -227,6 +227,14 @@ var requests = []*object{
 	request("keys", "reads the key logs of users and of end-to-end encrypted conversations. The server responds with keys.",
 		always("of", list(nested(keysOf), limit("KeyLogsMax")).with("minItems", 1))),
 	request("close_poll", "closes one of the user's own polls for good. The server responds with ack.", conv, id, target),
+}
+
+// inviteGuest tells false from an omitted field, whose value the server chooses.
+func inviteGuest() row {
+	r := always("guest", boolean,
+		"Whether the people who register with the invitation become guests. The default is true, except for a public channel. Requires the feature guests.")
+	r.afterRead = "v.Member = !v.Guest"
+	return r.when("v.Guest || v.Member")
 }
 
 // alterRows ties each setting to its flag, so that a change to zero differs from no change.

@@ -18,7 +18,7 @@ func (s *Session) change(req wire.Request, now time.Time) {
 	span := s.beginSpan(req.Type())
 	keyed := writes.WithKey(s.deps.Backend, late.Key{Caller: s.who.User, ID: req.Head().ID})
 	backend := writes.BackendForChange(writes.Traced(keyed, span), &s.who, req)
-	changes := writes.Changes{Backend: backend, Presence: s.deps.Presence, Wait: s.cfg.ProposeWait, Session: s.who.Epoch}
+	changes := writes.Changes{Backend: backend, Presence: s.deps.Presence, Pairs: s.deps.Sender.Pairs(), Wait: s.cfg.ProposeWait, Session: s.who.Epoch}
 	changes.UserGroups, changes.Resolver = s.deps.Sender.UserGroups(), s.deps.Sender.ResolverFor(&s.who)
 	done := func(rep *wire.Reply, err error) {
 		s.meter().Wrote(time.Since(now))

@@ -31,6 +31,9 @@ func (s *Sender) CheckCall(ctx context.Context, who *auth.Principal, join *conv.
 	if err := s.checkCallee(ctx, who, join); err != nil {
 		return err
 	}
+	if s.pairs.blocked(ctx, join.Conv, join.User) {
+		return conv.Blocked().Err("call")
+	}
 	if s.beforeSend == nil {
 		return nil
 	}

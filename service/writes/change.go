@@ -11,6 +11,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
+	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/fsm/late"
 	"github.com/chatnode/chatnode/service/presence"
@@ -40,6 +41,7 @@ type Changes struct {
 	Session  uint64        // the epoch of the caller's session or API key, which an invite link records
 
 	UserGroups *usergroup.Expander // may be nil
+	Pairs      *Pairs              // may be nil
 	Resolver   Resolver            // of the caller
 }
 
@@ -55,18 +57,29 @@ type MemberCheck struct {
 	blocker    chat.UserID // a user who has blocked the caller
 	refusal    fsm.Result  // see [checkUnfinalized] and [Resolver.resolveMembers]
 	userGroup  fsm.Result  // the rejection of a name that stands for a user group
+	guestLink  bool        // the request creates an invite link for guests
+	blocked    bool        // the request is a reaction whose only recipient has blocked the caller
 	succession Succession
 	resolved   resolvedRequest
 	err        error
 }
 
-// CheckMembers is the first half of [Changes.Propose]. It reads the accounts and blocks of the users whom a request adds.
+// CheckMembers is the first half of [Changes.Propose]. It reads what the state machine cannot, such as the accounts and blocks of the users
+// whom a request adds.
 func (c Changes) CheckMembers(req wire.Request, caller chat.UserID) (check MemberCheck) {
 	b := c.Backend
 	if check.resolved, check.err = c.Resolver.resolveMembers(context.Background(), req); check.err != nil {
 		return check
 	}
 	req = check.resolved.req
+	switch req := req.(type) {
+	case *wire.InviteRequest:
+		check.guestLink, check.err = invitesGuests(b, req, caller)
+		return check
+	case *wire.ReactRequest:
+		check.blocked = c.blocksReaction(req, caller)
+		return check
+	}
 	var lookups sync.WaitGroup
 	if names := namesGiven(req); len(names) > 0 && !actsAsApp(b) { // an application chooses its own user IDs
 		lookups.Go(func() { check.userGroup = c.UserGroups.RejectHandles(context.Background(), names...) })
@@ -150,7 +163,7 @@ func (c Changes) propose(req wire.Request, check *MemberCheck, user chat.UserID,
 		return
 	case *wire.InviteRequest:
 		rep.Type, rep.Conv = wire.Invited, req.Conv
-		cmd, rep.Invited = c.inviteCommand(req, user, now)
+		cmd, rep.Invited = c.inviteCommand(req, check.guestLink, user, now)
 	case *wire.SetRequest:
 		cmd, rep.Type, blocks = setCommand(req, user, device), wire.Marked, req.Blocked != nil
 	case *wire.FollowRequest:
@@ -174,6 +187,10 @@ func (c Changes) propose(req wire.Request, check *MemberCheck, user chat.UserID,
 		cmd = retryOnly(cmd)
 	}
 	id := cmp.Or(rep.Conv, req.Head().Conv)
+	if check.blocked {
+		cmd = conv.Reject{Conv: id, Sender: user, Device: device, ClientID: req.Head().ID}
+	}
+	changesMembers := req.Type() == wire.Members || req.Type() == wire.Key
 	twinID, twin := twinBlock(c.Backend, req, user, device)
 	encoded := withCapitals(c.Backend, id, req.Head().Capitals, fsm.Encode(nil, cmd))
 	c.Backend.Propose(id, encoded, now.Add(c.Wait), func(r fsm.Result, err error) {
@@ -181,11 +198,17 @@ func (c Changes) propose(req wire.Request, check *MemberCheck, user chat.UserID,
 			if r.Code == chat.Invalid && check.refusal.Refused() { // [retryOnly] made the command invalid
 				r = check.refusal
 			}
+			if check.blocked {
+				r = blamePair(r)
+			}
 			r = blameDeleted(blameBlock(blame(r, check.userGroup), check.blocker), check.deleted)
 			err = r.Err(req.Type().String())
 		}
 		if err == nil && blocks {
 			c.Presence.Blocked(user)
+		}
+		if blocks || changesMembers { // even after an error, which may leave the outcome unknown
+			c.Pairs.forget(id)
 		}
 		rep.Ack = r.Ack
 		if err == nil && !r.Ack.Dup && check.succession.Promotion != nil { // the removal stands even if this fails
@@ -303,15 +326,28 @@ func createCommand(req *wire.CreateRequest, user chat.UserID, device chat.Device
 // invitationLife is the default lifetime of an invitation.
 const invitationLife = 7 * 24 * time.Hour
 
+// invitesGuests reports whether the accounts that an invite link creates are guests. Unless the request says so, only the link to a public
+// channel creates members, who can read all public channels and invite others.
+func invitesGuests(b Backend, req *wire.InviteRequest, caller chat.UserID) (bool, error) {
+	if chosen := req.Guest || req.Member; chosen || *req.Uses == 0 || b.Level() < fsm.Level6 {
+		return req.Guest, nil
+	}
+	info, err := router.Ask(context.Background(), b, reads.InfoQuery{Conv: req.Conv, User: caller}) // the router has its own deadline
+	if chat.CodeOf(err) == chat.NotFound {                                                          // the state machine words the rejection
+		return true, nil
+	}
+	return !info.Open, err
+}
+
 // inviteCommand builds the command for an invite request, and the invitation to return to the caller. It generates a random
 // code if the request has none.
-func (c Changes) inviteCommand(req *wire.InviteRequest, user chat.UserID, now time.Time) (conv.Invite, wire.Invitation) {
+func (c Changes) inviteCommand(req *wire.InviteRequest, guest bool, user chat.UserID, now time.Time) (conv.Invite, wire.Invitation) {
 	code, ends := cmp.Or(req.Code, rand.Text()), cmp.Or(req.ExpiresMS, c.Backend.Clock().At(now).Add(invitationLife).UnixMilli())
 	cmd := conv.Invite{Conv: req.Conv, Actor: user, Hash: sha256.Sum256([]byte(code)), Role: req.Role, ExpiresMS: ends, Uses: uint32(*req.Uses)}
 	if c.Backend.Level() >= fsm.Level6 {
-		cmd.Session, cmd.Guest = c.Session, req.Guest
+		cmd.Session, cmd.Guest = c.Session, guest
 	}
-	return cmd, wire.Invitation{Code: code, Role: req.Role, Uses: *req.Uses, ExpiresMS: ends, Guest: req.Guest}
+	return cmd, wire.Invitation{Code: code, Role: req.Role, Uses: *req.Uses, ExpiresMS: ends, Guest: guest}
 }
 
 func setCommand(req *wire.SetRequest, user chat.UserID, device chat.DeviceID) fsm.Command {

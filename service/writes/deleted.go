@@ -138,8 +138,8 @@ func retryOnly(cmd fsm.Command) fsm.Command {
 	return cmd
 }
 
-// peerCache records the direct conversations for which a recent check found that the recipient is not deleted. Messages to these
-// conversations need no account lookup.
+// peerCache records the conversations for which a recent check found that the recipient is not deleted, or has not blocked the sender.
+// Messages to these conversations need no lookup.
 type peerCache struct {
 	mu    sync.RWMutex          // guards until; never held together with another lock
 	until map[chat.ConvID]int64 // expiry times on the mono.Now clock
@@ -159,6 +159,12 @@ func (d *peerCache) trust(id chat.ConvID, span time.Duration) {
 		d.until = make(map[chat.ConvID]int64)
 	}
 	d.until[chat.ConvID(strings.Clone(string(id)))] = mono.Now() + int64(span)
+}
+
+func (d *peerCache) clear() {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.until = nil
 }
 
 func (m *Outgoing) isDirectMessage() bool { return !m.edit && rows.IsDirect(m.cmd.Conv) }

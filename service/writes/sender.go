@@ -33,6 +33,7 @@ type Sender struct {
 	beforeSend BeforeSend
 	userGroups *usergroup.Expander
 	identities Identities
+	pairs      *Pairs
 
 	inDoubt inDoubt
 	directs peerCache
@@ -56,6 +57,7 @@ type SenderDeps struct {
 	BeforeSend BeforeSend          // nil if there is no before-send webhook
 	UserGroups *usergroup.Expander // may be nil
 	Identities Identities          // may be nil
+	Pairs      *Pairs              // may be nil
 }
 
 // NewSender returns a Sender.
@@ -64,6 +66,7 @@ func NewSender(deps SenderDeps) *Sender {
 		backend: deps.Backend, files: deps.Files, previews: deps.Previews, privacy: cmp.Or(deps.Privacy, new(Privacy)),
 		inDoubt: inDoubt{of: make(map[orderKey][]*message)}, reports: deps.Reports, beforeSend: deps.BeforeSend, linksRegister: deps.LinksRegister,
 		checkInviter: deps.CheckInviter, userGroups: deps.UserGroups, identities: deps.Identities, checkRecipients: deps.CheckRecipients,
+		pairs: deps.Pairs,
 	}
 }
 
@@ -105,6 +108,14 @@ func (s *Sender) UserGroups() *usergroup.Expander {
 	return s.userGroups
 }
 
+// Pairs returns the node's check for blocks in group conversations of two. A nil Sender has none.
+func (s *Sender) Pairs() *Pairs {
+	if s == nil {
+		return nil
+	}
+	return s.pairs
+}
+
 // A step checks or completes a message or an edit before it is proposed.
 type step struct {
 	applies func(*Outgoing) bool
@@ -120,6 +131,7 @@ var steps = [...]step{
 	{applies: (*Outgoing).isForward, run: (*Sender).copySource, slow: true},
 	{applies: (*Outgoing).hasUploads, run: (*Sender).describeUploads, slow: true},
 	{applies: (*Outgoing).needsVerdict, run: (*Sender).applyVerdict, slow: true},
+	{applies: (*Outgoing).mayBeBlockedInGroup, run: (*Sender).checkPair},      // waits only if [Pairs.needsRead]
 	{applies: (*Outgoing).hasMentions, run: (*Sender).expandUserGroups},       // waits only if [usergroup.Expander.NeedsRead]
 	{applies: (*Outgoing).mayResolveMentions, run: (*Sender).mentionAccounts}, // waits only if [Sender.needsLookup]
 	{applies: (*Outgoing).wantsPreview, run: (*Sender).addPreview},
@@ -144,7 +156,7 @@ type Outgoing struct {
 
 	checked  bool            // the before-send webhook applies
 	early    *PendingVerdict // the call to that webhook, if it has already started
-	rejected bool            // that webhook rejected the message, so only the rejection is proposed
+	rejected bool            // that webhook or a block rejected the message, so only the rejection is proposed
 
 	attempt  Attempt                 // set by Submit
 	resolved func(fsm.Result, error) // the method resolve; kept when the Outgoing is reused, so that it is allocated only once
@@ -253,7 +265,7 @@ func (s *Sender) expandUserGroups(ctx context.Context, m *Outgoing) (err error) 
 
 // MayWait reports whether a step that is usually fast will wait for the network.
 func (s *Sender) MayWait(m *Outgoing) bool {
-	return s.recipientIsFar(m.cmd.Conv) || s.userGroups.NeedsRead(m.cmd.Mentions) || s.needsLookup(m)
+	return s.recipientIsFar(m.cmd.Conv) || s.pairIsFar(m) || s.userGroups.NeedsRead(m.cmd.Mentions) || s.needsLookup(m)
 }
 
 // Submit proposes a prepared message or edit without waiting. The callback of m may run before Submit returns. If earlier messages of the

@@ -339,7 +339,7 @@ func TestGuestLosesAccessOnOpenConnections(t *testing.T) {
 	}
 }
 
-func TestInvitationsCreateGuestsOnlyIfAsked(t *testing.T) {
+func TestInvitationsCreateWhatTheyAskFor(t *testing.T) {
 	t.Parallel()
 	w := newWorkspace(t)
 	w.must("root", "POST", "/v1/admin/channels/default", `{"conv":"general","default":true}`)

@@ -451,7 +451,10 @@ export class Client<S extends Sealer = Sealer> {
     return this.request({ type: pinned ? "pin" : "unpin", conv, id: newID(), target });
   }
 
-  /** Creates an invitation that lets anyone with its code join the conversation. Requires the admin role. With `guest`, new users become guests. */
+  /**
+   * Creates an invitation that lets anyone with its code join the conversation. Requires the admin role. New users become guests, unless
+   * `guest` is false or the conversation is a public channel.
+   */
   invite(conv: string, options: { role?: Role; uses?: number; expires?: number; code?: string; guest?: boolean } = {}): Promise<Invitation> {
     return this.request({ type: "invite", conv, code: randomHex(16), ...options });
   }

@@ -17,7 +17,10 @@ test("neither a blocked caller nor a group without notifications rings", async (
   const names = { ann: fresh("ann"), bob: fresh("bob"), troll: fresh("troll") };
   const [ann, bob, troll] = Object.values(names).map((name) => client(t, name));
   const [shared, silent, byDefault, wanted] = await Promise.all([troll, ann, ann, ann].map((owner) => group(owner, names.bob)));
+  await troll.members(shared, [{ user: names.ann, role: "writer" }]); // in a group of two, the server would reject the call
+  const pair = await group(troll, names.bob);
   await bob.http("PATCH", `/v1/feed/${directID(names.bob, names.troll)}`, { blocked: true });
+  await assert.rejects(call(troll, pair), { reason: "blocked" });
   await bob.http("PUT", "/v1/settings/notify", "none");
   for (const [conv, notify] of [[shared, "all"], [silent, "none"], [wanted, "all"]]) await bob.http("PATCH", `/v1/feed/${conv}`, { notify });
   await Promise.all([call(troll, shared), call(ann, silent), call(ann, byDefault)]);

@@ -44,11 +44,13 @@ func (s *Sharing) walk(c *flat.Codec) {
 
 // Request encodes the query.
 func (q SharingQuery) Request() ([]byte, error) {
-	return request(fsm.ReadHeader{Kind: fsm.QuerySharing, Level: wire.Leader}, func(c *flat.Codec) {
-		for i := range q.In {
-			q.In[i].walk(c)
-		}
-	})
+	return request(fsm.ReadHeader{Kind: fsm.QuerySharing, Level: wire.Leader}, q.walk)
+}
+
+func (q SharingQuery) walk(c *flat.Codec) {
+	for i := range q.In {
+		q.In[i].walk(c)
+	}
 }
 
 // Decode decodes the response, which has one element for each question.
@@ -62,6 +64,17 @@ func (q SharingQuery) Decode(b []byte) ([]Sharing, error) {
 		return nil, fsm.ErrRead()
 	}
 	return all, nil
+}
+
+// SharingInQuery is a [SharingQuery] whose questions all concern one conversation, so that it can be routed by that conversation.
+type SharingInQuery struct {
+	SharingQuery
+	Level wire.Level
+}
+
+// Request encodes the query.
+func (q SharingInQuery) Request() ([]byte, error) {
+	return request(fsm.ReadHeader{Kind: fsm.QuerySharing, Level: q.Level, Key: string(q.In[0].Conv)}, q.walk)
 }
 
 func answerSharing(dst []byte, r fsm.Reader, group uint32, req []byte) ([]byte, error) {

@@ -26,7 +26,7 @@ func invitationLink(t *testing.T, c *clustertest.Cluster, by string, conv chat.C
 	if _, err := host.Create(t.Context(), client.Conversation{Conv: conv, Title: title}); err != nil {
 		t.Fatal(err)
 	}
-	made, err := host.Invite(t.Context(), client.Invitation{Conv: conv, Uses: uses})
+	made, err := host.Invite(t.Context(), client.Invitation{Conv: conv, Uses: uses, Member: true})
 	if err != nil {
 		t.Fatal(err)
 	}

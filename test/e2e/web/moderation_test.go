@@ -37,7 +37,7 @@ func startTeam(t *testing.T) team {
 			t.Fatal(err)
 		}
 	}
-	invitation, err := owner.Invite(t.Context(), client.Invitation{Conv: "design", Uses: 10})
+	invitation, err := owner.Invite(t.Context(), client.Invitation{Conv: "design", Uses: 10, Member: true})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -240,9 +240,13 @@ func (a *app) inviteCommand() *cobra.Command {
 		Use:   "invite CONVERSATION",
 		Short: "Create or revoke an invite link to a conversation",
 		Long: `Print an invite link. Anyone who has the link can join the conversation by
-opening it in a browser or by passing it to "chatnode conversation accept". Without --guest,
-people who register with the link can also read all public channels.`,
+opening it in a browser or by passing it to "chatnode conversation accept".
+
+People who register with the link become guests, who can use only the
+conversations that they are added to. With --guest=false, or if the conversation
+is a public channel, they become members, who can read all public channels.`,
 		Example: `  chatnode conversation invite tea --uses 10 --expires 48h
+  chatnode conversation invite tea --guest=false
   chatnode conversation invite tea --revoke 'https://chat.example.org/#join=tea/CODE'`,
 		Args: cobra.ExactArgs(1),
 	}
@@ -250,7 +254,7 @@ people who register with the link can also read all public channels.`,
 	cmd.Flags().IntVar(&uses, "uses", 1, "maximum number of users who can join with the link")
 	cmd.Flags().DurationVar(&expires, "expires", 7*24*time.Hour, "how long the link stays valid")
 	cmd.Flags().BoolVar(&reader, "read-only", false, "give invited users read-only access")
-	guest := cmd.Flags().Bool("guest", false, "make the people who register with the link guests, who cannot read other channels")
+	guest := cmd.Flags().Bool("guest", false, "make the people who register with the link guests (the default, except for a public channel)")
 	cmd.Flags().StringVar(&revoke, "revoke", "", "revoke this invite link instead of creating one")
 	cmd.Flags().StringVar(&address, "email", "", "send a single-use link to this email address instead of printing it")
 	cmd.MarkFlagsMutuallyExclusive("email", "uses")
@@ -263,6 +267,7 @@ people who register with the link can also read all public channels.`,
 			return cli.UsageError("--uses and --expires must be greater than 0")
 		}
 		i := client.Invitation{Conv: conv, Uses: uses, Guest: *guest, Expires: time.UnixMilli(c.Welcome().TimeMS).Add(expires)}
+		i.Member = cmd.Flags().Changed("guest") && !*guest
 		if reader {
 			i.Role = chat.Reader
 		}
@@ -276,6 +281,9 @@ people who register with the link can also read all public channels.`,
 		base, err := a.Address(cmd)
 		if err != nil {
 			return err
+		}
+		if i.Guest && !*guest {
+			fmt.Fprintln(a.Stderr, "chatnode: people who register with this link become guests; to invite full members, add --guest=false")
 		}
 		at, _ := adminclient.Find(ctx, base) // the invitation exists, so print it even if the node has just failed
 		return a.PrintLink(at.Base, cli.LinkJoin, string(conv)+"/"+i.Code)

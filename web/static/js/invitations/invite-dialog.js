@@ -33,8 +33,8 @@ export function InviteDialog({ model, room, onClose }) {
   const [code, setCode] = useState(newCode); // of the next link, and the same for a retry
   const [copied, setCopied] = useState(false);
   const [chosen, setGuest] = useState(/** @type {boolean | null} */ (null));
-  const guest = chosen ?? (model.has("guests") && (room.info ?? room.row).kind === "channel" && !room.info?.open);
-  const terms = async () => ({ role: await roleForNewMembers(model, room), guest: guest || undefined });
+  const guest = chosen ?? (model.has("guests") && !room.info?.open);
+  const terms = async () => ({ role: await roleForNewMembers(model, room), guest });
   const failed = (error) => setFailure(errorText(error));
   const [load] = useState(() => newestOf(() => listInviteLinks(client, room.id), (all) => setLinks(all.sort((a, b) => b.expires - a.expires))));
   const reload = () => model.has("moderation") && load().catch(failed);

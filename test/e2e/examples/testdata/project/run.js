@@ -39,12 +39,10 @@ for (const name of ["add-chat-1", "add-chat-2", "add-chat-3"]) await example(nam
 await Promise.race([received, example("add-chat-5")]); // this example never returns
 await checkVisitors(await example("support-desk-1"), backend);
 
-const { isBlocked } = await example("add-chat-6");
-const fromBoth = () => Promise.all(["ann", "sam"].map((user) => isBlocked({ conv: "listing-17-ann", user })));
-assert.deepEqual(await fromBoth(), [false, false]);
 const confined = connect(process.env.NODE, { token: await backend.token("ann", { can: ["read", "send"], confined: true }) });
 await confined.http("PATCH", "/v1/feed/d~ann~sam", { blocked: true });
-assert.deepEqual(await fromBoth(), [false, true]);
+const blocked = connect(process.env.NODE, { token: await backend.token("sam") });
+await assert.rejects(blocked.send({ conv: "listing-17-ann", text: "Are you still there?" }), { reason: "blocked" });
 assert.deepEqual((await backend.users.conversations("ann", { filter: { data: { listing: { id: 17 } } } })).rows.map(({ conv }) => conv), ["listing-17-ann"]);
 
 await backend.conversations.create({ conv: "help", kind: "group", members: [{ user: "ann", role: "writer" }] });
