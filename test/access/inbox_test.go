@@ -16,10 +16,12 @@ func (m moderating) inbox() {
 	const convs = 24
 	ctx, reader, author := m.Context(), m.sdk(m.T, "inbox-reader"), m.sdk(m.T, "inbox-author")
 	data := chat.Data(`{"a":[[[[["` + strings.Repeat("x", chat.DataBytesMax-18) + `"]]]]]}`)
+	// In a group of two, the block would reject the author's message.
+	members := []chat.Change{{User: "inbox-reader", Role: chat.Writer}, {User: "inbox-third", Role: chat.Writer}}
 	var newest chat.Ack
 	for i := range convs {
 		conv := chat.ConvID(fmt.Sprint("inbox-", i))
-		m.ok(author.Create(ctx, client.Conversation{Conv: conv, Data: data, Members: []chat.Change{{User: "inbox-reader", Role: chat.Writer}}}))
+		m.ok(author.Create(ctx, client.Conversation{Conv: conv, Data: data, Members: members}))
 		var err error
 		newest, err = author.Send(ctx, client.Message{Conv: conv, Text: "hello"})
 		m.ok(err)

@@ -20,7 +20,7 @@ long poll        nothing        nothing        nothing        nothing        not
 subscribe        1-6            1-6            1-6            1-6            1-3,5-6        not_found not_found 1-6
 info             ok             ok             ok             ok             ok             not_found not_found ok
 list members     ok             ok             ok             ok             ok             not_found not_found ok
-proof            ok             ok             ok             ok             ok             ok        not_found ok
+proof            ok             ok             ok             ok             ok             invalid   not_found ok
 proof of 6       ok             ok             ok             ok             ok             invalid   not_found ok
 
 send             ok             ok             ok             forbidden      ok             not_found not_found forbidden
