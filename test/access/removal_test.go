@@ -1,6 +1,7 @@
 package access
 
 import (
+	"encoding/json"
 	"fmt"
 	"strings"
 	"testing"
@@ -66,10 +67,13 @@ func TestInviteLinksCreateGuestsByDefault(t *testing.T) {
 		w.must("tom", "POST", "/v1/conversations/"+conv+"/invitations", `{"code":"created-over-http-%s"}`, conv)
 		w.greeted("tom")(fmt.Sprintf(`{"type":"invite","conv":%q,"code":"created-over-websocket-%[1]s"}`, conv), `"invited"`)
 		for _, via := range []string{"http", "websocket"} {
-			user := conv + "-" + via
-			w.must("", "POST", "/v1/register", `{"user":%q,"password":"correct horse","join":"%s/created-over-%s-%s"}`, user, conv, via, conv)
-			w.expect(200, "", user, "GET", "/v1/conversations/"+conv+"/entries", "")
-			w.expect(status, "", user, "GET", "/v1/conversations/general/entries", "")
+			body := w.must("", "POST", "/v1/register", `{"user":%q,"password":"correct horse","join":"%s/created-over-%s-%s"}`, conv+"-"+via, conv, via, conv)
+			var session struct{ Token string }
+			if err := json.Unmarshal([]byte(body), &session); err != nil {
+				t.Fatal(err)
+			}
+			w.expect(200, "", session.Token, "GET", "/v1/conversations/"+conv+"/entries", "")
+			w.expect(status, "", session.Token, "GET", "/v1/conversations/general/entries", "")
 		}
 	}
 }
