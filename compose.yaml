@@ -69,7 +69,7 @@ services:
     <<: *setup
     command: [init, /secrets]
     environment:
-      CHATNODE_ADDR: node1:7400
+      CHATNODE_ADDR: http://node1:7400
       NO_PROXY: node1 # Docker passes its client's proxy settings to containers
     depends_on: [node1, node2, node3]
 
@@ -92,7 +92,7 @@ services:
     pull_policy: never
     command: [backup, /backups, --keep, 14d]
     environment:
-      CHATNODE_ADDR: node1:7400
+      CHATNODE_ADDR: http://node1:7400
       CHATNODE_AUTH_SECRET_FILE: /secrets/auth.secret
       NO_PROXY: node1,node2,node3
       TMPDIR: /data # a temporary volume, because a restore test may not fit in memory

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/jsonapi"
 	"github.com/chatnode/chatnode/internal/wake"
 )
 
@@ -141,6 +142,9 @@ func (a *Account) post(ctx context.Context, url, key string, body []byte, into a
 	}
 	by := cmp.Or(a.HTTP, http.DefaultClient)
 	resp, err := by.Do(req)
+	if jsonapi.LacksTLS(err) {
+		return jsonapi.NoTLSError("sign in", chat.Unavailable, url, err)
+	}
 	if err != nil {
 		return silent(err)
 	}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,9 +15,13 @@ import (
 // socketPath is the path of the WebSocket endpoint, relative to a node's base URL.
 const socketPath = "/v1/ws"
 
+// loopbackAddress matches an address whose traffic cannot leave this machine. Every SDK has this rule, and testdata/addresses.json tests
+// them all. Only this one accepts a port without a host.
+var loopbackAddress = regexp.MustCompile(`(?i)^(localhost|127(\.\d{1,3}){3}|\[::1\])?(:\d+)?([/?#]|$)`)
+
 // BaseURL converts the address of a node or reverse proxy to the http or https URL to which API paths are
 // appended. The address is HOST:PORT or a URL, optionally with a path prefix. A trailing /v1 or /v1/ws is
-// removed. An address without a scheme uses http.
+// removed. An address without a scheme uses https, or http if its host is localhost, 127.x.x.x or [::1].
 func BaseURL(address string) (string, error) {
 	u, err := parseAddress(address)
 	if err != nil {
@@ -60,7 +65,11 @@ func basePath(u *url.URL) string {
 func parseAddress(address string) (*url.URL, error) {
 	address = strings.TrimSpace(address)
 	if !strings.Contains(address, "://") {
-		address = "http://" + address
+		scheme := "https://"
+		if loopbackAddress.MatchString(address) {
+			scheme = "http://"
+		}
+		address = scheme + address
 	}
 	_, authority, _ := strings.Cut(address, "://")
 	if end := strings.IndexAny(authority, "/?#"); end >= 0 {

@@ -1,21 +1,55 @@
 package client
 
 import (
+	"encoding/json"
+	"net/http"
+	"net/http/httptest"
+	"os"
 	"strings"
 	"testing"
 )
+
+func TestNoSchemeMeansHTTPSExceptOnLoopback(t *testing.T) {
+	var vectors []struct{ Address, Base string }
+	b, err := os.ReadFile("testdata/addresses.json")
+	if err == nil {
+		err = json.Unmarshal(b, &vectors)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, v := range vectors {
+		if got, err := BaseURL(v.Address); err != nil || !strings.EqualFold(got, v.Base) {
+			t.Errorf("BaseURL(%q) = %q, %v, want %q", v.Address, got, err, v.Base)
+		}
+	}
+}
+
+// A server without TLS gets no request, and the error says how to reach it. Dial does not wait for its context to end.
+func TestServerWithoutTLSIsExplained(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { t.Errorf("%s arrived in plaintext", r.URL) }))
+	defer server.Close()
+	addresses := []string{"https://" + server.Listener.Addr().String()}
+	_, errDial := Dial(t.Context(), addresses, StaticToken("t"), DefaultConfig())
+	_, errSignIn := (&Account{Addresses: addresses, User: "ann", Password: "password"}).Token(t.Context())
+	for _, err := range []error{errDial, errSignIn} {
+		if err == nil || !strings.Contains(err.Error(), "use "+server.URL) {
+			t.Errorf("got %v, want advice to write %s", err, server.URL)
+		}
+	}
+}
 
 func TestAddresses(t *testing.T) {
 	tests := []struct{ address, base, socket string }{
 		{"127.0.0.1:7400", "http://127.0.0.1:7400", "ws://127.0.0.1:7400/v1/ws"},
 		{":7400", "http://localhost:7400", "ws://localhost:7400/v1/ws"},
-		{"example.org", "http://example.org", "ws://example.org/v1/ws"},
+		{"example.org", "https://example.org", "wss://example.org/v1/ws"},
 		{"http://example.org/", "http://example.org", "ws://example.org/v1/ws"},
 		{" https://Example.org:8443\n", "https://Example.org:8443", "wss://Example.org:8443/v1/ws"},
 		{"HTTPS://example.org", "https://example.org", "wss://example.org/v1/ws"},
 		{"https://example.org/chat", "https://example.org/chat", "wss://example.org/chat/v1/ws"},
 		{"https://example.org/chat/", "https://example.org/chat", "wss://example.org/chat/v1/ws"},
-		{"example.org:81/a/b//", "http://example.org:81/a/b", "ws://example.org:81/a/b/v1/ws"},
+		{"example.org:81/a/b//", "https://example.org:81/a/b", "wss://example.org:81/a/b/v1/ws"},
 		{"https://example.org/a%2Fb", "https://example.org/a%2Fb", "wss://example.org/a%2Fb/v1/ws"},
 		{"http://[::1]:7400", "http://[::1]:7400", "ws://[::1]:7400/v1/ws"},
 		{"[::1]:7400/chat", "http://[::1]:7400/chat", "ws://[::1]:7400/chat/v1/ws"},

@@ -92,7 +92,8 @@ func (c *Client) Connected() bool {
 // ctx is done or an error is permanent. ctx limits only the initial connection; call [Client.Close] to
 // disconnect.
 //
-// An address is HOST:PORT, an http or https URL (see [BaseURL]), or the ws or wss URL of the WebSocket endpoint.
+// An address is an http or https URL, the ws or wss URL of the WebSocket endpoint, or HOST:PORT, which means https
+// except on loopback (see [BaseURL]).
 // Every node serves every conversation, so additional addresses are used for failover. To build cfg, start with
 // [DefaultConfig] and change the fields that you need.
 func Dial(ctx context.Context, addresses []string, tokens TokenSource, cfg Config) (*Client, error) {

@@ -15,6 +15,7 @@ import (
 	"github.com/gorilla/websocket"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/jsonapi"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/wire"
@@ -144,6 +145,9 @@ func (c *Client) connect(ctx context.Context, address string, patience time.Dura
 
 // dialError converts a failed WebSocket handshake to an error. resp is nil if there was no HTTP response.
 func dialError(address string, resp *http.Response, err error) error {
+	if jsonapi.LacksTLS(err) {
+		return jsonapi.NoTLSError("dial", chat.Unavailable, address, err)
+	}
 	if resp == nil {
 		return fault("dial", chat.Unavailable, "cannot connect to "+address, err)
 	}

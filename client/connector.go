@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/jsonapi"
 	"github.com/chatnode/chatnode/internal/mono"
 )
 
@@ -96,7 +97,9 @@ func (r *connector) disconnected(err error) state {
 		if chat.CodeOf(err) == chat.Unauthenticated && (!r.welcomed || !errors.Is(err, errNoToken)) {
 			r.refusals++
 		}
-		if !final(err, r.refusals) {
+		// After the first connection, plain HTTP is more likely to come from a captive portal than from a wrong address.
+		wrongScheme := !r.welcomed && jsonapi.LacksTLS(err)
+		if !wrongScheme && !final(err, r.refusals) {
 			return r.backingOff
 		}
 		r.c.log.Error("client stopped reconnecting after a permanent error", "err", err)

@@ -74,7 +74,7 @@ func (r *run) dial(ctx context.Context, user string, first *place) (*client.Clie
 	at := slices.Index(servers, first)
 	var addresses []string
 	for _, p := range slices.Concat(servers[at:], servers[:at]) {
-		addresses = append(addresses, p.Client())
+		addresses = append(addresses, "http://"+p.Client())
 	}
 	cfg := client.DefaultConfig()
 	cfg.NetDial, cfg.InOrder = r.cluster.Dial, true

@@ -58,7 +58,7 @@ func (e *receiver) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 func (r *run) startWebhook(ctx context.Context) error {
 	r.receiver = &receiver{events: map[string]uint64{}, notified: map[string]uint64{}}
 	_, errServe := sim.ServeHTTPS(ctx, r.cluster.Net, r.receiver) // until the process ends
-	app, errApp := backend.New(backend.Config{Addresses: []string{r.nodes[0].Client()}, Secret: []byte(sim.Secret), HTTP: r.cluster.HTTP})
+	app, errApp := backend.New(backend.Config{Addresses: []string{"http://" + r.nodes[0].Client()}, Secret: []byte(sim.Secret), HTTP: r.cluster.HTTP})
 	if err := errors.Join(errServe, errApp); err != nil {
 		return err
 	}

@@ -58,7 +58,7 @@ func (c *Cluster) addresses() (res []string) {
 		places = c.Nodes()
 	}
 	for _, p := range places {
-		res = append(res, p.Client)
+		res = append(res, "http://"+p.Client)
 	}
 	return res
 }

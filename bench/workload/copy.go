@@ -26,7 +26,7 @@ func isDeleted(e check.Seen) bool { return e.Erased && e.Shows == 0 }
 // CheckCopy compares a restored cluster with the final reads. It must have the same entries up to the given heads, and no text that was
 // deleted. Unless until is zero, it must have no later message.
 func (l *Workload) CheckCopy(ctx context.Context, address string, heads map[string]uint64, until time.Time) error {
-	cl, err := l.connect(ctx, auditor, "copy", []string{address}, patient)
+	cl, err := l.connect(ctx, auditor, "copy", []string{"http://" + address}, patient)
 	if err != nil {
 		return err
 	}

@@ -189,7 +189,7 @@ func (l *Workload) connectAuditor(ctx context.Context) (err error) {
 func (l *Workload) onEachNode(ctx context.Context, user string) ([]*client.Client, error) {
 	var all []*client.Client
 	for i, n := range l.c.Nodes() {
-		cl, err := l.connect(ctx, user, fmt.Sprintf("at-%d", i+1), []string{n.Client}, patient)
+		cl, err := l.connect(ctx, user, fmt.Sprintf("at-%d", i+1), []string{"http://" + n.Client}, patient)
 		if err != nil {
 			return all, err
 		}

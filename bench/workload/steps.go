@@ -54,7 +54,7 @@ func (l *Workload) SyncAbsent(ctx context.Context) {
 func (l *Workload) ServesRead(ctx context.Context, address, conv string) bool {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
-	cl, err := l.connect(ctx, auditor, "visitor", []string{address}, patient)
+	cl, err := l.connect(ctx, auditor, "visitor", []string{"http://" + address}, patient)
 	if err != nil {
 		return false
 	}

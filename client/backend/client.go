@@ -173,6 +173,8 @@ func (c *Client) attempt(ctx context.Context, node, token string, r *Request) ([
 	switch {
 	case err != nil && ctx.Err() != nil:
 		return nil, humanize.New("request", chat.Canceled, "canceled before the server responded; the request may still have taken effect", context.Cause(ctx))
+	case jsonapi.LacksTLS(err):
+		return nil, jsonapi.NoTLSError("request", chat.Invalid, node, err)
 	case err != nil:
 		return nil, humanize.New("request", chat.Unavailable, "no response from "+node, err)
 	case resp.Request != nil && resp.Request.Method != r.Method: // the response to that GET would pass for a success

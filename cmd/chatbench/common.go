@@ -117,7 +117,7 @@ func (c *common) target(ctx context.Context, a *app) (*target.Target, error) {
 		}
 		return t, c.connect(ctx, t)
 	default:
-		return nil, errors.New("no cluster specified: use --spawn N or --target HOST:PORT,…")
+		return nil, errors.New("no cluster specified: use --spawn N or --target URL,…")
 	}
 }
 
@@ -126,7 +126,7 @@ func (c *common) connect(ctx context.Context, t *target.Target) error {
 	ctx, cancel := context.WithTimeout(ctx, c.startup)
 	defer cancel()
 	if err := t.WaitAnswers(ctx); err != nil {
-		return fmt.Errorf("%w\ncheck that --target lists the client addresses of running nodes, with https:// if they use TLS", err)
+		return fmt.Errorf("%w\ncheck that --target lists the client addresses of running nodes, with https:// if they use TLS and http:// if they do not", err)
 	}
 	err := bench.SignIn(ctx, t)
 	switch {

@@ -39,7 +39,7 @@ afterwards. It measures failover there only if you ask for one of these faults:
 
 After Ctrl-C or an error, it writes the measurements that are finished, and exits with status 1.`,
 		Example: "  chatbench measure\n  chatbench measure --binary new/chatnode --baseline report.html\n" +
-			"  chatbench measure --target n1:7400,n2:7400,n3:7400 --secret-file auth.secret --fault manual",
+			"  chatbench measure --target https://n1:7400,https://n2:7400,https://n3:7400 --secret-file auth.secret --fault manual",
 		Args: cobra.NoArgs,
 	}
 	m := &measurement{app: a, cluster: clusterFlags(cmd), overview: bench.DefaultOverview(bench.Temporary)}

@@ -82,7 +82,7 @@ func (a *app) root() *cobra.Command {
 		Long: `Start with chatbench measure, which measures latency and failover and writes an HTML report.
 
 Most other commands run one workload. Use --spawn N to start a temporary cluster of N processes, or
---target HOST:PORT,… to use a running cluster, in which the workload's conversations then remain.
+--target URL,… to use a running cluster, in which the workload's conversations then remain.
 
 A workload writes one JSON line per measurement to standard output, or to the file given by --out.
 chatbench report turns those lines into a page. --text prints readable output instead; add

@@ -71,7 +71,9 @@ func cliReference() string {
 		fmt.Fprintf(r, "| %s | %s |\n", nameOf(g), strings.Join(links, ", "))
 	}
 	r.WriteString("\n## Connection flags\n\nCommands that contact a running cluster accept these flags. " +
-		"Without a token or an auth secret, they use the session that `chatnode login` saved.\n")
+		"Without a token or an auth secret, they use the session that `chatnode login` saved.\n\n" +
+		"An address without a scheme means HTTPS, unless its host is `localhost`, `127.x.x.x` or `[::1]`. " +
+		"For a node without TLS on a private network, write `http://HOST:PORT`. The SDKs follow the same rule.\n")
 	r.flags(r.connection, func(*pflag.Flag) bool { return false })
 	r.WriteString("\n## Client flags\n\nCommands that act as a chat user also accept these flags.\n")
 	r.flags(r.client, func(f *pflag.Flag) bool { return r.connection.Lookup(f.Name) != nil })

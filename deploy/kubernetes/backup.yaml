@@ -30,7 +30,7 @@ spec:
           containers:
             - name: backup
               image: chatnode
-              args: [backup, $(DEST), --keep, 14d, --addr, "chatnode:7400", --auth-secret-file, /run/secrets/chatnode/auth.secret]
+              args: [backup, $(DEST), --keep, 14d, --addr, "http://chatnode:7400", --auth-secret-file, /run/secrets/chatnode/auth.secret]
               envFrom:
                 - secretRef: {name: chatnode-backup}
               securityContext:
@@ -80,7 +80,7 @@ spec:
           containers:
             - name: drill
               image: chatnode
-              args: [backup, verify, $(DEST), --deep, --allow-missing-identity, --report, --addr, "chatnode:7400", --auth-secret-file, /run/secrets/chatnode/auth.secret]
+              args: [backup, verify, $(DEST), --deep, --allow-missing-identity, --report, --addr, "http://chatnode:7400", --auth-secret-file, /run/secrets/chatnode/auth.secret]
               envFrom:
                 - secretRef: {name: chatnode-backup}
               securityContext:

@@ -4,9 +4,12 @@ package jsonapi
 import (
 	"bytes"
 	"context"
+	"crypto/tls"
 	"encoding/json"
+	"errors"
 	"math"
 	"net/http"
+	"strings"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
@@ -54,4 +57,18 @@ func Problem(body []byte) (*chat.Error, bool) {
 	err.RetryAfter = time.Duration(min(p.RetryAfterMS, math.MaxInt32)) * time.Millisecond
 	err.Reason, err.Args = p.Reason, p.Args
 	return err, true
+}
+
+// LacksTLS reports whether err means that the server answered a TLS handshake in plain HTTP.
+func LacksTLS(err error) bool {
+	record, ok := errors.AsType[tls.RecordHeaderError](err)
+	return ok && string(record.RecordHeader[:]) == "HTTP/" || errors.Is(err, http.ErrSchemeMismatch)
+}
+
+// NoTLSError returns the error for a failure that [LacksTLS] has recognized. No client falls back to HTTP by itself, because anyone on the
+// network can cause this failure.
+func NoTLSError(op string, code chat.Code, url string, cause error) *chat.Error {
+	_, host, _ := strings.Cut(url, "://")
+	host, _, _ = strings.Cut(host, "/")
+	return chat.Plain(op, code, "the server at "+host+" does not use TLS: if you trust the network, use http://"+host, cause)
 }

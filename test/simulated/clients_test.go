@@ -33,7 +33,7 @@ func mint(p auth.Principal, issued time.Time, life time.Duration) string {
 
 func addresses(machines []*sim.Machine) (all []string) {
 	for _, m := range machines {
-		all = append(all, m.Client())
+		all = append(all, "http://"+m.Client())
 	}
 	return all
 }

@@ -1,15 +1,24 @@
+import 'dart:convert';
 import 'dart:io';
 import 'dart:math';
 
 import 'package:chatnode/chatnode.dart';
+import 'package:chatnode/src/transport.dart' show Transport;
 
 import 'support.dart';
 
 final tests = <String, Future<void> Function()>{
+  'no scheme means HTTPS, except on loopback': () async {
+    final file = File(Platform.environment['CHATNODE_ADDRESS_VECTORS'] ?? '../testdata/addresses.json');
+    final vectors = jsonDecode(await file.readAsString()) as List<Object?>;
+    for (final vector in vectors.cast<Map<String, Object?>>()) {
+      expect('${Transport.parseUrl('${vector['address']}')}', vector['base']);
+    }
+  },
   'bad arguments say what to do': () async {
     for (final urls in <List<String>>[
       [],
-      ['localhost:7400'],
+      ['ann:secret@localhost'],
       ['ws://localhost'],
       ['http://ann:secret@localhost'],
       ['http://localhost:74000'],

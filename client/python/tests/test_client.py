@@ -22,7 +22,7 @@ def register() -> str:
     return user
 
 
-@pytest.mark.parametrize("urls", [[], "", "127.0.0.1:7400", "ws://127.0.0.1", "http://", "http://127.0.0.1:99999", "http://ann:hidden@127.0.0.1"])
+@pytest.mark.parametrize("urls", [[], "", "ann:hidden@127.0.0.1", "ws://127.0.0.1", "http://", "http://127.0.0.1:99999", "http://ann:hidden@127.0.0.1"])
 def test_bad_urls(urls: str | list[str]) -> None:
     with pytest.raises(ChatError, match=r"such as|must look like") as caught:
         ChatClient(urls, "token")

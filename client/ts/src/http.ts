@@ -1,3 +1,4 @@
+import { schemeAdvice } from "./address.js";
 import { ChatError, errorOf } from "./errors.js";
 import { heardDate } from "./ids.js";
 
@@ -38,7 +39,7 @@ export async function http<T>(base: string, method: string, path: string, reques
     text = await response.text();
   } catch (cause) {
     if (signal?.aborted) throw new ChatError("canceled", "the request was canceled", 0, { cause });
-    throw new ChatError("unavailable", `no response from ${base}`, 0, { cause });
+    throw new ChatError("unavailable", `no response from ${base}${schemeAdvice(base)}`, 0, { cause });
   } finally {
     clearTimeout(timer);
     signal?.removeEventListener("abort", abort);

@@ -75,7 +75,7 @@ test("addresses work with a read-only URL class", (t) => {
     }
   }
   replace(t, globalThis, "URL", ReadOnlyURL);
-  assert.deepEqual(["wss://example.org/chat/", "ws1:7400"].map(baseURL), ["https://example.org/chat", "http://ws1:7400"]);
+  assert.deepEqual(["wss://example.org/chat/", "ws1:7400"].map(baseURL), ["https://example.org/chat", "https://ws1:7400"]);
   assert.throws(() => baseURL("ftp://example.org"), { code: "invalid" });
 });
 

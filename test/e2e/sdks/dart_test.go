@@ -122,7 +122,7 @@ func TestDartPackage(t *testing.T) {
 	}
 	c := clustertest.Start(t, clustertest.Config{Groups: 1, Args: []string{"--auth-registration", "open"}})
 	env := []string{"CHATNODE_URL=" + c.Nodes[0].URL(), "TOKEN_ann=" + c.Token(t, "ann"), "TOKEN_bob=" + c.Token(t, "bob")}
-	out, err := b.shell(dir, "exec dart test/main.dart", env...)
+	out, err := b.shell(dir, "exec dart test/main.dart", append(env, addressVectors(t))...)
 	if err != nil {
 		t.Fatal(err)
 	}

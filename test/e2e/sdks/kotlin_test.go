@@ -98,6 +98,16 @@ func kotlinAdapters(t *testing.T) map[string]string {
 	return map[string]string{"kotlin": fmt.Sprintf("'%s'", strings.Join(installKotlin(t).java("AdapterKt"), "' '"))}
 }
 
+// addressVectors returns the variable through which the copy of an SDK finds the test vectors that all SDKs share.
+func addressVectors(t *testing.T) string {
+	t.Helper()
+	path, err := filepath.Abs(filepath.Join(repoRoot, "client/testdata/addresses.json"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return "CHATNODE_ADDRESS_VECTORS=" + path
+}
+
 func TestKotlinStyle(t *testing.T) {
 	t.Parallel()
 	require.Program(t, "mvn")
@@ -110,7 +120,7 @@ func TestKotlinSDK(t *testing.T) {
 	t.Parallel()
 	b := installKotlin(t)
 	c := clustertest.Start(t, clustertest.Config{Groups: 1, Args: []string{"--auth-registration", "open"}})
-	out, err := maven(b.path("sdk"), []string{"CHATNODE_URL=" + c.Nodes[0].URL()}, "surefire:test")
+	out, err := maven(b.path("sdk"), []string{"CHATNODE_URL=" + c.Nodes[0].URL(), addressVectors(t)}, "surefire:test")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,6 +11,9 @@ import 'uuid.dart';
 /// How long an ordinary call is retried.
 const callPatience = Duration(seconds: 30);
 
+/// The addresses that mean http without a scheme. Every SDK has this rule, and client/testdata/addresses.json tests them all.
+final _loopback = RegExp(r'^(localhost|127(\.\d{1,3}){3}|\[::1\])(:\d+)?([/?#]|$)', caseSensitive: false);
+
 /// Supplies the tokens of one user.
 abstract interface class TokenSource {
   String get device;
@@ -24,7 +27,7 @@ abstract interface class TokenSource {
 
 /// Chooses the node for each request, and is the only place that retries.
 final class Transport {
-  Transport(Iterable<String> urls, this._newHttpClient) : _nodes = urls.map(_parseUrl).toList() {
+  Transport(Iterable<String> urls, this._newHttpClient) : _nodes = urls.map(parseUrl).toList() {
     if (_nodes.isEmpty) throw ArgumentError('Pass the URL of at least one node, such as https://chat.example.com', 'urls');
   }
 
@@ -119,7 +122,9 @@ final class Transport {
       return result;
     } on Object catch (error) {
       if (error case ArgumentError() || JsonUnsupportedObjectError() || FileSystemException()) rethrow; // the caller's arguments or local file
-      final failure = error is ChatException ? error : UnreachableException('the request to ${_nodes[index]} failed: $error');
+      final lacksTls = error is HandshakeException && '$error'.contains('WRONG_VERSION_NUMBER');
+      final advice = lacksTls ? '; if this server does not use TLS, write its URL with http://' : '';
+      final failure = error is ChatException ? error : UnreachableException('the request to ${_nodes[index]} failed: $error$advice');
       // Concurrent failures on one node must not skip the next one.
       if ((_isTemporary(failure) || _isMisaddressed(failure)) && _current == index) _current = (index + 1) % _nodes.length;
       throw failure;
@@ -147,8 +152,10 @@ final class Transport {
   static bool _isMisaddressed(ChatException error) => error is RejectedException && error.reason == 'unknown_route';
 
   /// The error omits the URL, because it may contain a password.
-  static Uri _parseUrl(String text) {
-    final url = Uri.tryParse(text.trim()) ?? Uri();
+  static Uri parseUrl(String address) {
+    final text = address.trim();
+    final scheme = _loopback.hasMatch(text) ? 'http://' : 'https://';
+    final url = Uri.tryParse(text.contains('://') ? text : '$scheme$text') ?? Uri();
     final isHttp = const ['http', 'https'].contains(url.scheme) && url.host.isNotEmpty && url.port <= 65535;
     final hasExtras = url.userInfo.isNotEmpty || url.hasQuery || url.hasFragment;
     if (!isHttp || hasExtras) throw ArgumentError('Each URL must look like https://chat.example.com, without a password, query or fragment', 'urls');

@@ -4,6 +4,7 @@ import asyncio
 import logging
 import math
 import random
+import re
 import time
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
 from contextlib import aclosing
@@ -24,6 +25,9 @@ SILENCE_SECONDS = 15.0
 PATIENCE_SECONDS = 30.0
 FOREVER = math.inf
 LONG_POLL_WAIT = "10s"  # shorter than SILENCE_SECONDS
+# Every SDK has this rule, and client/testdata/addresses.json tests them all.
+_LOOPBACK = re.compile(r"(localhost|127(\.\d{1,3}){3}|\[::1\])(:\d+)?([/?#]|$)", re.IGNORECASE | re.ASCII)
+_NO_TLS = re.compile(r"WRONG_VERSION_NUMBER|RECORD_LAYER_FAILURE")  # what OpenSSL makes of a response in plain HTTP
 _BACKOFF_MIN_SECONDS, _BACKOFF_MAX_SECONDS = 0.25, 5.0
 
 type Query = Mapping[str, str | int | bool]
@@ -134,7 +138,8 @@ class Transport:
                 raise await _failure(node, response)
         except httpx.RequestError as cause:
             self._leave(index)
-            raise UnreachableError(f"no response from {node}: {cause!r}") from cause
+            advice = f"; if this server does not use TLS, write {node.replace('https', 'http', 1)}" if _NO_TLS.search(str(cause)) else ""
+            raise UnreachableError(f"no response from {node}: {cause!r}{advice}") from cause
         except ValueError as cause:
             self._leave(index)
             raise UnreachableError(f"unexpected response from {node}; check that it is a chatnode server: {cause}") from cause
@@ -178,8 +183,11 @@ async def _failure(node: str, response: httpx.Response) -> ChatError:
 
 def _base_url(text: str) -> str:
     advice = "a node's URL must look like https://chat.example.org or http://127.0.0.1:7400, without a password or a query"
+    text = text.strip()
+    if "://" not in text:
+        text = ("http://" if _LOOPBACK.match(text) else "https://") + text
     try:
-        url = httpx.URL(text.strip())
+        url = httpx.URL(text)
     except httpx.InvalidURL:
         raise ChatError("invalid", advice) from None  # the cause could show a password
     has_address = url.scheme in ("http", "https") and url.host and (url.port or 0) < 1 << 16

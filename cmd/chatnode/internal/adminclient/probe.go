@@ -13,6 +13,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/backoff"
 	"github.com/chatnode/chatnode/internal/humanize"
+	"github.com/chatnode/chatnode/internal/jsonapi"
 	"github.com/chatnode/chatnode/internal/mono"
 )
 
@@ -72,7 +73,7 @@ func Await(ctx context.Context, base string) (Endpoint, error) {
 	for failures := 1; ; failures++ {
 		e, err := Find(ctx, base)
 		switch {
-		case untrusted(err), errors.Is(err, http.ErrSchemeMismatch):
+		case untrusted(err), jsonapi.LacksTLS(err):
 			return e, err
 		case !dialFailed(err):
 			return e, nil
@@ -97,8 +98,8 @@ func untrusted(err error) bool {
 // unreachable converts a connection failure into an error that tells the user what to check.
 func unreachable(base string, err error) error {
 	msg := "cannot reach the node at " + base + " (check that it is running and that this is its client address)"
-	if host, ok := strings.CutPrefix(base, "https://"); ok && errors.Is(err, http.ErrSchemeMismatch) {
-		return chat.Plain("request", chat.Invalid, "the server at "+host+" does not use TLS: use http://"+host, err)
+	if jsonapi.LacksTLS(err) {
+		return jsonapi.NoTLSError("request", chat.Invalid, base, err)
 	}
 	if untrusted(err) {
 		msg = "the certificate of " + base + " is not trusted (for a private CA, set SSL_CERT_FILE)"

@@ -29,7 +29,8 @@ const (
 
 // ConnectionFlags declares the flags that select a node and provide credentials.
 func ConnectionFlags(fs *pflag.FlagSet) {
-	fs.String("addr", "", "address of a node (default: the node running in --data-dir, then $CHATNODE_ADDR, then the last login, then http://127.0.0.1:7400)")
+	fs.String("addr", "", "URL of a node; HOST:PORT means https, except on loopback "+
+		"(default: the node running in --data-dir, then $CHATNODE_ADDR, then the last login, then http://127.0.0.1:7400)")
 	fs.String("token", "", "bearer token (prefer $CHATNODE_TOKEN, which does not appear in the process list)")
 	fs.String("auth-secret-file", "", "file containing the auth secret, used to sign a short-lived token (or set $CHATNODE_AUTH_SECRET)")
 	fs.String("data-dir", "", "data directory of a node running on this machine; supplies the node's address and, for a dev node, the auth secret")

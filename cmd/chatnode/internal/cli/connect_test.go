@@ -21,9 +21,9 @@ func TestFlagsGoBeforeTheEnvironment(t *testing.T) {
 	}
 	a := &App{Environ: []string{"CHATNODE_ADDR=of-the-environment:1", "CHATNODE_TOKEN=env"}}
 	for _, tt := range []struct{ addr, dir, want string }{
-		{"", "", "http://of-the-environment:1"},
+		{"", "", "https://of-the-environment:1"},
 		{"", dir, "http://of-the-directory:1"},
-		{"of-the-flag:1", dir, "http://of-the-flag:1"},
+		{"of-the-flag:1", dir, "https://of-the-flag:1"},
 	} {
 		if got, err := a.BaseURL(tt.addr, tt.dir); err != nil || got != tt.want {
 			t.Errorf("baseURL(%q, %q) = %q, %v, want %q", tt.addr, tt.dir, got, err, tt.want)

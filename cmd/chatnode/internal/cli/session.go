@@ -12,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"strings"
 	"time"
 
 	"github.com/gofrs/flock"
@@ -49,8 +50,23 @@ func (a *App) sessionFile() (string, error) {
 	return "", errors.New("cannot determine where to store the session: set HOME or XDG_CONFIG_HOME, or use --token")
 }
 
-// Sessions returns the saved sessions, by the base URL of their server.
-func (a *App) Sessions() (all map[string]client.Grant, err error) {
+// Sessions holds the saved sessions, by the base URL of their server.
+type Sessions map[string]client.Grant
+
+// At returns the session for a server. Its user is empty if there is none.
+func (all Sessions) At(base string) client.Grant { return all[all.key(base)] }
+
+// key returns where the session for a server is stored. One that began over HTTP continues over HTTPS, but never the reverse.
+func (all Sessions) key(base string) string {
+	plain := strings.Replace(base, "https://", "http://", 1)
+	if all[base].User == "" && all[plain].User != "" {
+		return plain
+	}
+	return base
+}
+
+// Sessions returns the saved sessions.
+func (a *App) Sessions() (all Sessions, err error) {
 	file, err := a.sessionFile()
 	if err != nil {
 		return nil, err
@@ -59,14 +75,14 @@ func (a *App) Sessions() (all map[string]client.Grant, err error) {
 		return readSessions(file)
 	}
 	// Windows cannot replace a file while another process reads it, so readers need the lock too.
-	err = a.withSessions(context.Background(), func(saved map[string]client.Grant, _ func() error) error {
+	err = a.withSessions(context.Background(), func(saved Sessions, _ func() error) error {
 		all = saved
 		return nil
 	})
 	return all, err
 }
 
-func readSessions(file string) (all map[string]client.Grant, err error) {
+func readSessions(file string) (all Sessions, err error) {
 	b, err := os.ReadFile(file)
 	if err == nil {
 		b, err = textfile.Plain(b)
@@ -78,14 +94,14 @@ func readSessions(file string) (all map[string]client.Grant, err error) {
 		return nil, fmt.Errorf("cannot read the saved sessions in %s (delete the file and sign in again): %w", file, err)
 	}
 	if all == nil {
-		all = make(map[string]client.Grant)
+		all = make(Sessions)
 	}
 	return all, nil
 }
 
 // withSessions calls use with the saved sessions, while holding a lock that excludes other commands. The function save writes the map back
 // durably. The operating system releases the lock if the process dies.
-func (a *App) withSessions(ctx context.Context, use func(all map[string]client.Grant, save func() error) error) error {
+func (a *App) withSessions(ctx context.Context, use func(all Sessions, save func() error) error) error {
 	file, err := a.sessionFile()
 	if err != nil {
 		return err
@@ -119,10 +135,10 @@ func (a *App) withSessions(ctx context.Context, use func(all map[string]client.G
 // SaveSession saves the session for a server. If s has no user, it deletes the saved session. It cannot be canceled, because the server
 // has already made the change.
 func (a *App) SaveSession(base string, s client.Grant) error {
-	return a.withSessions(context.Background(), func(all map[string]client.Grant, save func() error) error {
-		all[base] = s
-		if s.User == "" {
-			delete(all, base)
+	return a.withSessions(context.Background(), func(all Sessions, save func() error) error {
+		delete(all, all.key(base))
+		if s.User != "" {
+			all[base] = s
 		}
 		return save()
 	})
@@ -142,7 +158,7 @@ func (a *App) SessionToken(ctx context.Context, base, user string) (token string
 	if err != nil || !needsRefresh(s) {
 		return s.Token, err
 	}
-	err = a.withSessions(ctx, func(all map[string]client.Grant, save func() error) error {
+	err = a.withSessions(ctx, func(all Sessions, save func() error) error {
 		if s, err = sessionOf(all, base, user); err != nil || !needsRefresh(s) {
 			return err
 		}
@@ -152,14 +168,14 @@ func (a *App) SessionToken(ctx context.Context, base, user string) (token string
 		if s, err = refresh(ctx, base, s); err != nil {
 			return err
 		}
-		all[base] = s
+		all[all.key(base)] = s
 		return save()
 	})
 	return s.Token, err
 }
 
-func sessionOf(all map[string]client.Grant, base, user string) (client.Grant, error) {
-	s, ok := all[base]
+func sessionOf(all Sessions, base, user string) (client.Grant, error) {
+	s, ok := all[all.key(base)]
 	switch {
 	case !ok:
 		return s, fmt.Errorf("%w; or sign in with: chatnode login USER --addr %s", ErrNoCredentials, base)
@@ -178,8 +194,12 @@ func needsRefresh(s client.Grant) bool {
 func refresh(ctx context.Context, base string, s client.Grant) (client.Grant, error) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), refreshTimeout)
 	defer cancel()
+	server, err := SignInClient(ctx, base)
+	if err != nil {
+		return s, err
+	}
 	next := s
-	account := client.Account{Addresses: []string{base}, HTTP: adminclient.HTTP, Grant: s, Keep: func(g client.Grant) error {
+	account := client.Account{Addresses: []string{server.Base}, HTTP: adminclient.HTTP, Grant: s, Keep: func(g client.Grant) error {
 		next = g
 		next.User = s.User // the server must not be able to change the user, because the user selects the encryption keys
 		return nil
@@ -200,6 +220,16 @@ func refresh(ctx context.Context, base string, s client.Grant) (client.Grant, er
 			return next, err
 		}
 	}
+}
+
+// SignInClient returns a client for requests that carry a password, a ticket or a refresh token. If base is an http URL of another machine,
+// it first asks whether the server offers HTTPS, because a redirect would come after the secret has crossed the network.
+func SignInClient(ctx context.Context, base string) (*adminclient.Client, error) {
+	if !strings.HasPrefix(base, "http://") || IsLocal(base) {
+		return &adminclient.Client{Base: base}, nil
+	}
+	at, err := adminclient.Find(ctx, base)
+	return &adminclient.Client{Base: at.Base}, err
 }
 
 // addressFile stores the server address of the last sign-in. It is separate from sessions.json because earlier releases

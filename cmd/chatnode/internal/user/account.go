@@ -99,7 +99,7 @@ no one else can register your username.`,
 		if err := c.Post(ctx, "/v1/unregister", map[string]string{"password": password}, &gone); err != nil {
 			return err
 		}
-		if all, err := a.Sessions(); err != nil || all[c.Base].User != gone.User {
+		if all, err := a.Sessions(); err != nil || all.At(c.Base).User != gone.User {
 			return err // the deleted account is not the one in the saved session
 		}
 		return a.SaveSession(c.Base, client.Grant{})

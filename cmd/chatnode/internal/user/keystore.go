@@ -126,7 +126,7 @@ func (a *app) signedIn(cmd *cobra.Command, base string) chat.UserID {
 		return ""
 	}
 	all, _ := a.Sessions() // the file was just read successfully to get the token
-	return all[base].User
+	return all.At(base).User
 }
 
 // ownDir returns the directory with the device keys of a client. The client must have been created by [app.dial].

@@ -32,7 +32,7 @@ func useServer(cmd *cobra.Command, base string) error {
 // useServerIfSignedIn selects the server of a link only if the user has a session there. A link must not be able to redirect a token or the
 // auth secret.
 func (a *app) useServerIfSignedIn(cmd *cobra.Command, base string) error {
-	if sessions, _ := a.Sessions(); sessions[base].User == "" || a.HasExplicitTarget(cmd) {
+	if sessions, _ := a.Sessions(); sessions.At(base).User == "" || a.HasExplicitTarget(cmd) {
 		return nil
 	}
 	return useServer(cmd, base)

@@ -126,7 +126,7 @@ func (a *app) signIn(cmd *cobra.Command, path, user string, body map[string]stri
 	if err != nil {
 		return err
 	}
-	if before := all[base]; strings.EqualFold(string(before.User), user) { // reuse the device ID, so that the new session replaces the old one
+	if before := all.At(base); strings.EqualFold(string(before.User), user) { // reuse the device ID, so that the new session replaces the old one
 		body["device"] = string(before.Device)
 	}
 	err = a.begin(cmd, base, path, body)
@@ -144,7 +144,11 @@ func (a *app) begin(cmd *cobra.Command, base, path string, body map[string]strin
 	}
 	host, _ := os.Hostname() // the name is only for display
 	body["device_name"] = strings.TrimSpace("chatnode " + host)
-	s, err := a.authenticate(cmd, &adminclient.Client{Base: base}, path, body)
+	server, err := cli.SignInClient(cmd.Context(), base)
+	if err != nil {
+		return err
+	}
+	s, err := a.authenticate(cmd, server, path, body)
 	if err != nil {
 		return err
 	}
@@ -233,11 +237,15 @@ func (a *app) logoutCommand() *cobra.Command {
 		if err != nil {
 			return err
 		}
-		s, ok := all[base]
-		if !ok {
+		s := all.At(base)
+		if s.User == "" {
 			return fmt.Errorf("you are not signed in at %s", base)
 		}
-		if err := (&adminclient.Client{Base: base}).Post(cmd.Context(), "/v1/logout", map[string]string{"refresh_token": s.Refresh}, &struct{}{}); err != nil {
+		server, err := cli.SignInClient(cmd.Context(), base)
+		if err == nil {
+			err = server.Post(cmd.Context(), "/v1/logout", map[string]string{"refresh_token": s.Refresh}, &struct{}{})
+		}
+		if err != nil {
 			return fmt.Errorf("sign-out failed, and the session is still active: %w", err)
 		}
 		if (&deviceDir{path: a.devicePath(base, s.User)}).isDevice() { // keep the keys, because this may be the user's only device
@@ -267,4 +275,4 @@ func (a *app) whoamiCommand() *cobra.Command {
 	})
 }
 
-const addrUsage = "address of a node (default: $CHATNODE_ADDR, then the last login, then http://127.0.0.1:7400)"
+const addrUsage = "URL of a node; HOST:PORT means https, except on loopback (default: $CHATNODE_ADDR, then the last login, then http://127.0.0.1:7400)"

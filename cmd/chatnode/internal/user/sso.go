@@ -21,6 +21,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/adminclient"
+	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/service/account/sso"
 )
@@ -37,7 +38,11 @@ func (a *app) signInWithSSO(cmd *cobra.Command, id, via string) error {
 	if err := a.SaveSession("", client.Grant{}); err != nil { // check that the session can be saved before starting the sign-in
 		return err
 	}
-	ctx, c := cmd.Context(), &adminclient.Client{Base: base}
+	ctx := cmd.Context()
+	c, err := cli.SignInClient(ctx, base)
+	if err != nil {
+		return err
+	}
 	p, err := chooseProvider(ctx, c, id)
 	if err != nil {
 		return err

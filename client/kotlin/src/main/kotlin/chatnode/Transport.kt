@@ -62,10 +62,27 @@ internal class Backoff {
     }
 }
 
+// Every SDK has this rule, and client/testdata/addresses.json tests them all.
+private val loopback = Regex("""^(localhost|127(\.[0-9]{1,3}){3}|\[::1\])(:[0-9]+)?([/?#]|$)""", RegexOption.IGNORE_CASE)
+
+/** Returns the URL of a node, or null if the address is invalid. No scheme means https, except on loopback. */
+internal fun parseAddress(address: String): HttpUrl? {
+    val text = address.trim()
+    val scheme = when {
+        "://" in text -> ""
+        loopback.containsMatchIn(text) -> "http://"
+        else -> "https://"
+    }
+    return (scheme + text).toHttpUrlOrNull()
+}
+
+/** The JDK and Android report a response in plain HTTP only in the text of an exception. */
+private val noTls = Regex("unrecognized SSL message|Unable to parse TLS packet header|WRONG_VERSION_NUMBER", RegexOption.IGNORE_CASE)
+
 /** Sends requests to the nodes, and is the only place that retries. */
 internal class Transport(urls: List<String>, template: OkHttpClient?) {
     private val nodes: List<HttpUrl> = urls.mapIndexed { i, url ->
-        requireNotNull(url.trim().toHttpUrlOrNull()) { "urls[$i] is not valid; write a node's URL with its scheme, as in https://chat.example.org" }
+        requireNotNull(parseAddress(url)) { "urls[$i] is not valid; write a node's URL as in https://chat.example.org" }
     }
     private val current = AtomicInteger()
     private val wakeups = MutableStateFlow(0)
@@ -149,7 +166,8 @@ internal class Transport(urls: List<String>, template: OkHttpClient?) {
         } catch (e: IOException) {
             ensureActive()
             poolIsSuspect.set(true)
-            throw UnreachableException("cannot reach ${request.url.host}:${request.url.port}: $e", e)
+            val advice = if (noTls.containsMatchIn(e.message.orEmpty())) "; if this server does not use TLS, write its URL with http://" else ""
+            throw UnreachableException("cannot reach ${request.url.host}:${request.url.port}: $e$advice", e)
         } finally {
             finished.set(true)
             canceler.cancel()

@@ -24,7 +24,7 @@ import kotlin.test.assertNotSame
 class ClientTest : NodeTest() {
     @Test
     fun `bad arguments fail at once`() = runTest {
-        for (urls in listOf(emptyList(), listOf("localhost:7400"), listOf("ws://localhost:7400"))) {
+        for (urls in listOf(emptyList(), listOf("localhost:74000"), listOf("ws://localhost:7400"))) {
             assertContains(assertFailsWith<IllegalArgumentException> { ChatClient(urls) }.message.orEmpty(), "URL")
         }
         val chat = client()
