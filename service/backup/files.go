@@ -126,6 +126,20 @@ func (c *fileCopier) close() {
 	c.referenced.close()
 }
 
+// checkWithoutFiles refuses to add a backup without attachments to a repository that has some. Such a backup references none of them, so
+// pruning would delete them all once the other backups have expired.
+func (p *Repository) checkWithoutFiles(ctx context.Context) error {
+	if !p.o.WithoutFiles || p.Prunable() != nil {
+		return nil
+	}
+	err := p.objects.walk(ctx, filesDir, func(object) error { return errStopFetching })
+	if errors.Is(err, errStopFetching) {
+		return newError(opTake, chat.Invalid, "%s contains attachments, which pruning would delete after a backup without them: "+
+			"use a separate destination for --without-files", p)
+	}
+	return p.explain(opTake, fromDestination(err))
+}
+
 // survey lists the attachments already in the repository, so that they are not copied again.
 func (c *fileCopier) survey(ctx context.Context) error {
 	if c.o.WithoutFiles {

@@ -129,6 +129,9 @@ func (f *follower) reportStop(ctx context.Context) {
 // following determines the last backed-up log positions and calls the function `run`. While that function executes, the nodes retain their
 // Raft logs from those positions on.
 func (p *Repository) following(ctx context.Context, src Source, onFull func(*Full), run func(*follower) error) error {
+	if err := p.checkWithoutFiles(ctx); err != nil {
+		return err
+	}
 	if err := p.Prunable(); err != nil { // a continuous backup must be pruned eventually
 		return err
 	}

@@ -70,6 +70,9 @@ func (p *Repository) Take(ctx context.Context, src Source) (*Full, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := p.checkWithoutFiles(ctx); err != nil {
+		return nil, err
+	}
 	if t.tar, _ = p.objects.(*tarFile); t.tar != nil {
 		defer t.tar.unlock()
 		if err := t.tar.begin(); err != nil {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/s3/s3test"
@@ -108,6 +109,21 @@ func TestUnavailableAttachmentsSuggestWithoutFiles(t *testing.T) {
 	s.Fail(0, chat.E("read file", chat.Unavailable, "the S3 bucket that stores this file is unavailable", nil))
 	_, err := s.Take(t.Context(), s.Cluster)
 	wantError(t, err, chat.Unavailable, "--without-files")
+}
+
+// No kind of backup without attachments joins those that have some, because the next pruning could delete their only copies.
+func TestWithoutFilesRefusesTheUsualDestination(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	s, bare := newScene(t, 1, dir, Options{}), open(t, dir, Options{WithoutFiles: true})
+	s.share("a file")
+	must(bare.Take(t.Context(), s.Cluster))
+	s.full()
+	_, errFull := bare.Take(t.Context(), s.Cluster)
+	_, errIncrement := bare.Increment(t.Context(), s.Cluster, nil)
+	for _, err := range []error{errFull, errIncrement, bare.Follow(t.Context(), s.Cluster, Schedule{Every: time.Second, Keep: time.Second})} {
+		wantError(t, err, chat.Invalid, "separate destination")
+	}
 }
 
 // incompleteListing omits objects from listings.
