@@ -23,6 +23,8 @@ import (
 	"github.com/chatnode/chatnode/wire/imports"
 )
 
+const skipFiles = "--skip-missing-files"
+
 // workspace returns a Slack export with one private channel. Its message has an attachment at fileURL.
 func workspace(t *testing.T, channel, fileURL string, users ...string) string {
 	t.Helper()
@@ -75,12 +77,13 @@ func TestAccountsAndAttachments(t *testing.T) {
 	t.Run("a namesake gets nothing", func(t *testing.T) {
 		c.run(t, 0, "user", "add", "ann", "--link")
 		export := workspace(t, "board", files.URL, "ann", "abe")
-		contains(t, c.run(t, 1, "import", "slack", export), "nothing was imported", "ann@example.org,ann")
+		contains(t, c.run(t, 1, "import", "slack", export, "--rename-taken"), "nothing was imported", "lacks 1 of its attachments", "--download-files")
+		contains(t, c.run(t, 1, "import", "slack", export, skipFiles), "nothing was imported", "ann@example.org,ann")
 		if users := c.run(t, 0, "user", "list"); strings.Contains(users, "abe") {
 			t.Errorf("an account was created:\n%s", users)
 		}
-		contains(t, c.run(t, 0, "import", "slack", export, "--rename-taken"), "--download-files is not set", "2 of the accounts have no password yet")
-		contains(t, c.run(t, 0, "import", "slack", export, "--rename-taken", "--download-files"), "0  attachments\n", "private network addresses")
+		contains(t, c.run(t, 0, "import", "slack", export, "--rename-taken", skipFiles), "--download-files is not set", "2 of the accounts have no password yet")
+		contains(t, c.run(t, 1, "import", "slack", export, "--rename-taken", "--download-files"), "0  attachments\n", "private network addresses", skipFiles)
 		contains(t, c.get(t, "ann", "/v1/conversations/board/messages"), "not_found")
 		c.reads(t, c.Token(t, "ann-2"), "board")
 		contains(t, c.run(t, 1, "user", "add", "abe", "--link"), "user reset")
@@ -88,8 +91,8 @@ func TestAccountsAndAttachments(t *testing.T) {
 		users := filepath.Join(folder(t, map[string]string{"users.csv": "anna@example.org,ann\r\n"}), "users.csv")
 		capital := filepath.Join(folder(t, map[string]string{"users.csv": "anna,Ann"}), "users.csv")
 		contains(t, c.run(t, 0, "import", "slack", workspace(t, "mapped", files.URL, "anna"), "--users", capital, "--dry-run", "--exact-ids"), "not valid usernames")
-		contains(t, c.run(t, 1, "import", "slack", workspace(t, "mapped", files.URL, "anna"), "--users", capital), "anna@example.org,ann\n")
-		c.run(t, 0, "import", "slack", workspace(t, "mapped", files.URL, "anna"), "--users", users)
+		contains(t, c.run(t, 1, "import", "slack", workspace(t, "mapped", files.URL, "anna"), "--users", capital, skipFiles), "anna@example.org,ann\n")
+		c.run(t, 0, "import", "slack", workspace(t, "mapped", files.URL, "anna"), "--users", users, skipFiles)
 		c.reads(t, c.Token(t, "ann"), "mapped")
 		if downloads.Load() != 0 {
 			t.Error("a file was downloaded without --download-files")
@@ -117,7 +120,7 @@ func TestAccountsAndAttachments(t *testing.T) {
 	})
 	t.Run("single sign-on", func(t *testing.T) {
 		contains(t, c.run(t, 1, "import", "slack", people(t, 1, "Ucy cy cy@example.org"), "--sso-prefix", "Staff:", "--dry-run"), "(configured: staff:)")
-		c.run(t, 0, "import", "slack", workspace(t, "staff", files.URL, "cy"), "--sso-prefix", "staff:")
+		c.run(t, 0, "import", "slack", workspace(t, "staff", files.URL, "cy"), "--sso-prefix", "staff:", skipFiles)
 		const begin = "/v1/sign-in/staff"
 		idp.Allow(node.URL() + begin + "/callback")
 		idp.Set("cy", ssotest.Claims{"email": "Cy@example.org", "email_verified": true})

@@ -36,6 +36,7 @@ type importFlags struct {
 	importer.Options
 	users, links     string
 	download, asJSON bool
+	skipMissing      bool
 	downloadAllow    []string
 }
 
@@ -90,6 +91,7 @@ func (a *app) importFrom(format exportFormat, f *importFlags, cmd *cobra.Command
 	fs.StringVar(&f.Prefix, "prefix", "", "start the IDs of channels and group conversations with this text")
 	fs.BoolVar(&f.Latest, "latest", false, "treat the export as the most recent one, even if an earlier import had newer messages")
 	fs.BoolVar(&f.IncludeDeleted, "include-deleted", false, "import conversations that have been deleted here again, under new IDs")
+	fs.BoolVar(&f.skipMissing, "skip-missing-files", false, "accept the loss of attachments that are not in the export, unreadable or too large")
 	fs.BoolVar(&f.asJSON, "json", false, "print the result as JSON, including every user and conversation")
 	cmd.Args = cli.ShowUsage(cobra.ExactArgs(1))
 	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
@@ -131,8 +133,11 @@ func (a *app) importExport(ctx context.Context, format exportFormat, name string
 	}
 	f.Progress = new(importer.Progress)
 	stop := a.ShowProgress(f.Progress)
-	report, err := runImport(ctx, format, name, f)
+	report, notes, err := runImport(ctx, format, name, f)
 	stop()
+	for _, note := range notes {
+		fmt.Fprintln(a.Stderr, "chatnode: "+note)
+	}
 	if err != nil {
 		return err
 	}
@@ -144,25 +149,53 @@ func (a *app) importExport(ctx context.Context, format exportFormat, name string
 	if err == nil && links != nil {
 		err = a.writeLinks(ctx, f.Client, links, report.Users)
 	}
+	if n := report.RecoverableFiles(); n > 0 && !f.skipMissing && !f.DryRun {
+		err = errors.Join(err, fmt.Errorf("%d of the attachments were omitted for a reason that you can remove (see the summary): "+
+			"do so and run the command again, or pass --skip-missing-files to accept their loss", n))
+	}
 	return errors.Join(err, importFailures(report))
 }
 
-func runImport(ctx context.Context, format exportFormat, name string, f *importFlags) (*importer.Report, error) {
+// runImport also returns notes for the operator, even if it fails.
+func runImport(ctx context.Context, format exportFormat, name string, f *importFlags) (_ *importer.Report, notes []string, err error) {
 	files, err := archive.Open(name)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	defer files.Close()
 	var tally source.Tally
 	export, err := format(ctx, files, &tally)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", name, err)
+		return nil, nil, fmt.Errorf("%s: %w", name, err)
 	}
 	defer export.Close()
 	if f.users != "" {
-		if err := importer.MapUsers(export.Users, f.users); err != nil {
-			return nil, fmt.Errorf("--users %s: %w", f.users, err)
+		ignored, err := importer.MapUsers(export.Users, f.users)
+		for _, what := range ignored {
+			notes = append(notes, "--users: "+what)
+		}
+		if err != nil {
+			return nil, notes, fmt.Errorf("--users %s: %w", f.users, err)
 		}
 	}
-	return importer.Run(ctx, export, &tally, f.Options)
+	if choice := f.choiceOfFiles(export); choice != "" && f.DryRun {
+		notes = append(notes, "the import will not start, because "+choice)
+	} else if choice != "" {
+		return nil, notes, errors.New("nothing was imported, because " + choice)
+	}
+	report, err := importer.Run(ctx, export, &tally, f.Options)
+	return report, notes, err
+}
+
+// choiceOfFiles returns what the operator must decide about attachments that the export does not contain, or "". The decision comes first,
+// because a later run can add them only in replies, and only while the old system still has them.
+func (f *importFlags) choiceOfFiles(export *source.Export) string {
+	if export.AbsentFiles == 0 || f.download || f.skipMissing {
+		return ""
+	}
+	remedy := "pass the whole export with its folder data, or export again with attachments"
+	if export.System == "Slack" {
+		remedy = "it only links to them, so pass --download-files"
+	}
+	return fmt.Sprintf("the export lacks %d of its attachments: %s; to import without them, pass --skip-missing-files", export.AbsentFiles, remedy)
 }

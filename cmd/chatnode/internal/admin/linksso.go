@@ -16,8 +16,8 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/adminclient"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
+	"github.com/chatnode/chatnode/cmd/chatnode/internal/pairfile"
 	"github.com/chatnode/chatnode/fsm/user"
-	"github.com/chatnode/chatnode/internal/textfile"
 	"github.com/chatnode/chatnode/node/admin"
 	"github.com/chatnode/chatnode/service/account"
 )
@@ -53,7 +53,7 @@ The former provider works until the person has signed in with the new one.`,
   chatnode user link-sso --all --from staff: --prefix corp:`,
 	})
 	cmd.Flags().StringVar(&f.to, "to", "", "the user's email address at the provider, or their SSO user ID such as staff:8f2c1b9e")
-	cmd.Flags().StringVar(&f.file, "file", "", "CSV file with two columns: an account, and a value as for --to")
+	cmd.Flags().StringVar(&f.file, "file", "", "CSV file that pairs each account with a value as for --to")
 	cmd.Flags().StringVar(&f.from, "from", "", "move accounts from the provider with this prefix; --all then selects those accounts")
 	cmd.Flags().BoolVar(&f.Replace, "replace", false, "link even if the person has written with a separate SSO account, which is then disabled")
 	return cmd
@@ -90,7 +90,7 @@ func (a *app) linkCommand(f *linkFlags, cmd *cobra.Command) *cobra.Command {
 	}
 	return a.WithClient(cmd, func(ctx context.Context, c *adminclient.Client, names []string) error {
 		f.Move = cmd.Flags().Changed("from")
-		targets, err := f.targets(ctx, c, names)
+		targets, err := a.linkTargets(ctx, f, c, names)
 		if err != nil {
 			return err
 		}
@@ -114,11 +114,15 @@ func (a *app) linkCommand(f *linkFlags, cmd *cobra.Command) *cobra.Command {
 	})
 }
 
-func (f *linkFlags) targets(ctx context.Context, c *adminclient.Client, names []string) (targets []account.LinkTarget, err error) {
+func (a *app) linkTargets(ctx context.Context, f *linkFlags, c *adminclient.Client, names []string) (targets []account.LinkTarget, err error) {
 	if f.file != "" {
 		file, err := os.ReadFile(f.file)
+		var ignored []string
 		if err == nil {
-			targets, err = parseLinkTargets(file)
+			targets, ignored, err = parseLinkTargets(file)
+		}
+		for _, what := range ignored {
+			fmt.Fprintln(a.Stderr, "chatnode: --file: "+what)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("--file: %w", err)
@@ -173,46 +177,54 @@ func accountNamed(name string) chat.UserID {
 // linkHeading matches the usual headings of the second column. Any other first row is reported like an account.
 var linkHeading = regexp.MustCompile(`(?i)^([\pL ]+[ _-])?(e?mail|address|identity|id|sso|subject|to)([ _-][\pL ]+)?$`)
 
-// swappedHeading matches the first row of a file that clearly has the accounts in its second column.
-var swappedHeading = regexp.MustCompile(`(?i)^(e-?mail([ _-]address)?|identity|subject),(user[ _-]?(name)?|account)$`)
-
-// parseLinkTargets reads the file of --file.
-func parseLinkTargets(file []byte) (targets []account.LinkTarget, err error) {
-	text, err := textfile.Plain(file)
-	if err != nil {
-		return nil, err
+// linkLayout describes the file of --file. An identity is preferred to an address, which can pass to another person.
+func linkLayout() *pairfile.Layout {
+	return &pairfile.Layout{
+		Header: `"account" and "to"`,
+		Headings: [2][]*regexp.Regexp{
+			pairfile.Headings(`account|chatnode( user( name| id)?| account| id)?`, `user( name)?|login`),
+			pairfile.Headings(`to`, `(sso|identity|subject)( user)?( id)?`, `(\pL+ )?e mail( address)?`),
+		},
+		Generic:  pairfile.Headings(`(user )?id|address`)[0],
+		IsHeader: func(_, second string) bool { return linkHeading.MatchString(second) },
+		IsPair: func(cells []string) bool {
+			return len(cells) == 2 && user.ValidName(accountNamed(strings.TrimPrefix(cells[0], "@"))) && linkValue.MatchString(cells[1])
+		},
 	}
-	lineOf, first, swapped := make(map[string]int), true, false
-	for number, cells := range textfile.Rows(text) {
+}
+
+// linkValue matches an email address or an SSO user ID, but not the date or time in a title.
+var linkValue = regexp.MustCompile(`^(\S+@|\pL\S*:)\S+$`)
+
+// parseLinkTargets reads the file of --file, and returns a sentence about each part that it has ignored.
+func parseLinkTargets(file []byte) (targets []account.LinkTarget, ignored []string, err error) {
+	rows, ignored, err := linkLayout().Read(file)
+	if err != nil {
+		return nil, nil, err
+	}
+	lineOf := make(map[string]int)
+	for _, row := range rows {
+		number, cells := row.Line, row.Cells
 		if len(cells) != 2 {
-			return nil, fmt.Errorf("line %d must have 2 columns, but has %d: write only a username, and an email address or SSO user ID", number, len(cells))
-		}
-		if first {
-			first = false
-			swapped = swappedHeading.MatchString(strings.Join(cells, ","))
-			if swapped || linkHeading.MatchString(cells[1]) {
-				continue
-			}
-		}
-		if swapped {
-			slices.Reverse(cells)
+			return nil, ignored, fmt.Errorf("line %d must have 2 columns, but has %d: write only a username, and an email address or SSO user ID, "+
+				"or add a header that names the two account and to", number, len(cells))
 		}
 		name := accountNamed(strings.TrimPrefix(cells[0], "@"))
 		if isIdentity := user.ProviderPrefix(name) != "" && chat.ValidUserID(string(name)); !user.ValidName(name) && !isIdentity {
-			return nil, fmt.Errorf("line %d: %.120q is not a username: use a name from chatnode user list", number, cells[0])
+			return nil, ignored, fmt.Errorf("line %d: %.120q is not a username: use a name from chatnode user list", number, cells[0])
 		}
 		for _, value := range []string{string(name), strings.ToLower(cells[1])} {
 			if earlier := lineOf[value]; earlier != 0 {
-				return nil, fmt.Errorf("line %d: %.120q is also on line %d; list each person once", number, value, earlier)
+				return nil, ignored, fmt.Errorf("line %d: %.120q is also on line %d; list each person once", number, value, earlier)
 			}
 			lineOf[value] = number
 		}
 		targets = append(targets, account.LinkTarget{User: name, To: cells[1]})
 	}
 	if len(targets) == 0 {
-		return nil, errors.New("the file lists no accounts: write one line for each, such as ann,ann@example.org")
+		return nil, ignored, errors.New("the file lists no accounts: write one line for each, such as ann,ann@example.org")
 	}
-	return targets, nil
+	return targets, ignored, nil
 }
 
 // printLinkOutcomes returns an error if an account that the operator has named was skipped.

@@ -16,7 +16,12 @@ func FuzzLinkFile(f *testing.F) {
 		"Email,User\na@b,ann": "[{ann a@b}]",
 		"a@b,ann":             `"a@b" is not a username`,
 		"ID,User\nbob,robert": "{bob robert}",
-		"# nobody":            "lists no accounts",
+		"SSO move 12:30\n\nName,Email,Username,Team\nAnn Lee,a@b,ann,x": `[{ann a@b}] [ignored line 1, which is above the header: "SSO move 12:30" ` +
+			`used the columns "Username" and "Email", and ignored "Name", "Team"]`,
+		"user,email,SSO ID\nann,a@b,staff:1":    "[{ann staff:1}]",
+		"user,old email,new email\nann,a@b,a@c": "cannot tell which two",
+		"user,email,Disabeld\nann,a@b,yes":      `the column "Disabeld" would have no effect`,
+		"# nobody":                              "lists no accounts",
 	} {
 		if got := fmt.Sprint(parseLinkTargets([]byte(file))); !strings.Contains(got, want) {
 			f.Errorf("%q gives %s, want %s", file, got, want)
@@ -24,7 +29,7 @@ func FuzzLinkFile(f *testing.F) {
 		f.Add([]byte(file))
 	}
 	f.Fuzz(func(t *testing.T, file []byte) {
-		targets, _ := parseLinkTargets(file)
+		targets, _, _ := parseLinkTargets(file)
 		for _, target := range targets {
 			if !user.ValidName(target.User) || target.To == "" {
 				t.Errorf("%q gives %+v", file, target)

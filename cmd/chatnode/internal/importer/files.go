@@ -38,6 +38,16 @@ var (
 	changedFile   = source.Omitted("attachments", "changed since an interrupted import uploaded them")
 )
 
+// RecoverableFiles counts the omitted attachments that another run can import after the operator has removed the cause.
+func (r *Report) RecoverableFiles() (n int) {
+	for _, c := range r.Omitted {
+		if slices.Contains([]source.Reason{blockedFile, forbiddenFile, damagedFile, oversizeFile}, c.Reason) {
+			n += c.Count
+		}
+	}
+	return n
+}
+
 // errUnreadable marks a failure to read a file from the export.
 var errUnreadable = errors.New("cannot read the file")
 

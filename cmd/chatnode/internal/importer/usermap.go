@@ -11,27 +11,42 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/source"
-	"github.com/chatnode/chatnode/internal/textfile"
+	"github.com/chatnode/chatnode/cmd/chatnode/internal/pairfile"
 )
 
 // heading matches a column heading of a user map, such as "Slack user ID".
 var heading = regexp.MustCompile(`^(?:(?:slack|mattermost|chatnode|source|export|old|new|from|to|target|user|name|account|id|e-?mail|address)[ _-]*)+$`)
 
-// MapUsers sets the accounts of the users that a user map lists. Each line of the map has two columns: a user's ID, username or email
-// address in the export, and a chatnode user ID. An import cannot be undone, so a line that matches no user is an error.
-func MapUsers(users []*source.User, path string) error {
+// mapLayout describes a user map. If it names each user of the export in several ways, the one that is least likely to pass to another
+// person is used.
+func mapLayout(isUser func(cell string) bool) *pairfile.Layout {
+	const from, to = `(slack|mattermost|source|export|old|from)`, `(chatnode|new|target|to)`
+	return &pairfile.Layout{
+		Header: `"source" and "chatnode"`,
+		Headings: [2][]*regexp.Regexp{
+			pairfile.Headings(from+` (user |member )?id`, from+` e mail( address)?`, from+` (user( name)?|account)`, from, `e mail( address)?`, from+` name`),
+			pairfile.Headings(to+` (user( id| name)?|id|account( id)?)`, to, to+` name`),
+		},
+		Generic: pairfile.Headings(`user( id| name)?|id|account`)[0],
+		IsHeader: func(first, second string) bool {
+			return heading.MatchString(strings.ToLower(first)) && (!isUser(first) || heading.MatchString(strings.ToLower(second)))
+		},
+		IsPair: func(cells []string) bool { return isUser(cells[0]) },
+	}
+}
+
+// MapUsers sets the accounts of the users that a user map lists, and returns a sentence about each part of the file that it has ignored. The
+// map pairs a user's ID, username or email address in the export with a chatnode user ID. An import cannot be undone, so a line that matches
+// no user is an error.
+func MapUsers(users []*source.User, path string) (ignored []string, err error) {
 	file, err := os.ReadFile(path) // may exceed textfile.FileBytesMax
 	if err != nil {
-		return err
+		return nil, err
 	}
 	return mapUsers(users, file)
 }
 
-func mapUsers(users []*source.User, file []byte) error {
-	text, err := textfile.Plain(file)
-	if err != nil {
-		return err
-	}
+func mapUsers(users []*source.User, file []byte) (ignored []string, err error) {
 	markSharedAddresses(users)
 	byName := map[string][]*source.User{}
 	for _, u := range users {
@@ -42,32 +57,31 @@ func mapUsers(users []*source.User, file []byte) error {
 			}
 		}
 	}
+	named := func(cell string) []*source.User { return byName[strings.ToLower(strings.TrimPrefix(cell, "@"))] }
+	rows, ignored, err := mapLayout(func(cell string) bool { return named(cell) != nil }).Read(file)
+	if err != nil {
+		return nil, err
+	}
 	var faults []error
-	first := true
-	for number, cells := range textfile.Rows(text) {
-		name := strings.ToLower(strings.TrimPrefix(cells[0], "@"))
-		isHeading := first && len(cells) == 2 && heading.MatchString(name) && (byName[name] == nil || heading.MatchString(strings.ToLower(cells[1])))
-		first = false
-		if isHeading {
-			continue
-		}
-		if err := mapUser(byName[name], cells); err != nil {
-			faults = append(faults, fmt.Errorf("line %d: %w", number, err))
+	for _, row := range rows {
+		if err := mapUser(named(row.Cells[0]), row.Cells); err != nil {
+			faults = append(faults, fmt.Errorf("line %d: %w", row.Line, err))
 		}
 	}
 	if len(faults) == 0 && !slices.ContainsFunc(users, func(u *source.User) bool { return u.Account != "" }) {
-		return errors.New("the file maps no users: write one line for each user, with the user in the export, a comma and the chatnode user ID")
+		return ignored, errors.New("the file maps no users: write one line for each user, with the user in the export, a comma and the chatnode user ID")
 	}
 	const shownMax = 20
 	if len(faults) > shownMax {
 		faults = append(faults[:shownMax], fmt.Errorf("%d more lines have errors", len(faults)-shownMax))
 	}
-	return errors.Join(faults...)
+	return ignored, errors.Join(faults...)
 }
 
 func mapUser(matches []*source.User, cells []string) error {
 	if len(cells) != 2 {
-		return fmt.Errorf("found %d columns instead of 2: write the user in the export, a comma and the chatnode user ID, or start the line with #", len(cells))
+		return fmt.Errorf("found %d columns instead of 2: write the user in the export, a comma and the chatnode user ID, or start the line with #; "+
+			"a file with more columns needs a header that names the two source and chatnode", len(cells))
 	}
 	account := chat.UserID(cells[1])
 	switch {

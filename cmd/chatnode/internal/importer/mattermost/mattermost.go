@@ -357,6 +357,11 @@ func (x *export) addPost(c *conversation, p *post, text []byte, t *source.Tally)
 			slices.Sort(c.earliest)
 			c.earliest = c.earliest[:min(len(c.earliest), 2)]
 		}
+		for _, a := range p.Attachments {
+			if x.findFile(a.Path) == nil {
+				x.out.AbsentFiles++
+			}
+		}
 		t.Add(savedPost, len(p.SavedBy), "")
 		x.author(p)
 		x.latest.Add(millis(p.CreateAt), millis(p.EditAt))

@@ -74,9 +74,7 @@ func (x *export) convert(m *message, file string, t *source.Tally) (source.Messa
 	if m.ThreadTS != m.TS {
 		out.Parent = int64(m.ThreadTS)
 	}
-	if m.File != nil && len(m.Files) == 0 && m.Subtype != "file_comment" && m.Subtype != "file_mention" { // those only refer to the file
-		m.Files = append(m.Files, *m.File)
-	}
+	m.Files = ownFiles(m.Files, m.File, m.Subtype)
 	for i := range m.Files {
 		if f := &m.Files[i]; f.External && f.URL != "" {
 			cards, _ := m.Attachments.([]any)
@@ -104,6 +102,15 @@ func (x *export) convert(m *message, file string, t *source.Tally) (source.Messa
 		}
 	}
 	return out, true
+}
+
+// ownFiles returns the files that a message shares. Until 2018, a message had a single one.
+func ownFiles(files []file, single *file, subtype string) []file {
+	onlyRefers := subtype == "file_comment" || subtype == "file_mention"
+	if single != nil && len(files) == 0 && !onlyRefers {
+		return []file{*single}
+	}
+	return files
 }
 
 func (x *export) attachment(f *file) source.File {

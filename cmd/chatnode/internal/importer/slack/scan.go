@@ -101,7 +101,7 @@ type reaction struct {
 	Count int      `json:"count"`
 }
 
-// participants has the fields of a message that name users or times.
+// participants has the fields of a message that name users, times or files.
 type participants struct {
 	authorship
 	Subtype   string         `json:"subtype"`
@@ -111,6 +111,8 @@ type participants struct {
 	Root      *participants  `json:"root"`
 	Original  *participants  `json:"original"`
 	Changed   *participants  `json:"message"`
+	Files     []file         `json:"files"`
+	File      *file          `json:"file"`
 
 	Text        string `json:"text"`
 	Attachments []struct {
@@ -175,6 +177,11 @@ func (x *export) scanConversation(ctx context.Context, c *conversation, t *sourc
 		c.Bytes += f.Size
 		err := each(f, func(m *participants) {
 			c.Records++
+			for _, f := range ownFiles(m.Files, m.File, m.Subtype) {
+				if !f.External && x.attachment(&f).URL != "" {
+					c.linkedFiles++
+				}
+			}
 			c.latest.Add(millis(m.TS), millis(m.Edited.TS))
 			for _, m := range []*participants{m, m.Root, m.Original, m.Changed} {
 				if m != nil {

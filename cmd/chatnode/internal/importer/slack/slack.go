@@ -86,6 +86,8 @@ type conversation struct {
 	listedOn string  // the last day of the export that listing is from
 	days     []*archive.File
 	latest   source.Latest
+
+	linkedFiles int // attachments whose content is not in the export
 }
 
 // place is the folder of a file that lists a conversation, and the name that the conversation has there.
@@ -133,6 +135,7 @@ func Open(ctx context.Context, a *archive.Archive, t *source.Tally) (*source.Exp
 		if c.Records > 0 {
 			out.AsOfMS = max(out.AsOfMS, c.latest.MS)
 		}
+		out.AbsentFiles += c.linkedFiles
 		out.Conversations = append(out.Conversations, x.describe(c))
 	}
 	out.Users = x.users.all

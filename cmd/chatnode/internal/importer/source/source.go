@@ -17,6 +17,9 @@ type Export struct {
 	Emoji         []Emoji
 	Close         func() // releases temporary files
 
+	// AbsentFiles counts the attachments that the system has, but that the export only links to or names.
+	AbsentFiles int
+
 	// AsOfMS is the latest past time that occurs in the export, or 0 if it has no messages. It tells an older export from a newer one.
 	AsOfMS int64
 
