@@ -56,7 +56,9 @@ func (s *Server) personFor(viewer *auth.Principal, u chat.UserID, card account.C
 	p, err := personOf(u, card.Profile)
 	p.Address, p.Disabled, p.Data, p.Status = card.Address, card.Disabled, card.Data, card.Status.At(s.deps.Clock.Now())
 	p.Guest, p.Bot = card.Guest, card.Bot || chat.WebhookDisplayName(u) != ""
-	p.Unknown = !card.Known && p.Name == "" && u != viewer.User && !viewer.Guest && s.deps.Accounts.MayTellUnknown(viewer.User, u)
+	if isFree := !card.Known && p.Name == "" && user.ValidName(u); isFree && u != viewer.User && !viewer.Guest {
+		p.Unknown = viewer.Admin || s.deps.Accounts.MayTellUnknown(viewer.User, u) // an administrator can list all users anyway
+	}
 	return p, err
 }
 

@@ -28,6 +28,9 @@ type Profile struct {
 	Address string `json:"address"`
 	// Disabled is true if the user has been disabled or deleted, and therefore receives no messages.
 	Disabled bool `json:"disabled"`
+	// Unknown is true if the ID is a valid username that has neither an account nor a profile. The server tells each caller about only a
+	// few such names at a time, unless the caller is an administrator, and never tells a guest.
+	Unknown bool `json:"unknown,omitempty"`
 	// Guest is true if the user can use only the conversations that they were added to.
 	Guest bool `json:"guest"`
 	// Bot is true for a bot account and for an incoming webhook. It requires the server feature "bots".

@@ -96,7 +96,7 @@ type Auth struct {
 	Passwords         bool     `json:"passwords" help:"allow password sign-in and registration; set to false to require SSO"`
 	Findable          string   `json:"findable" help:"who can find a user by name: everyone, shared (users in a common conversation) or nobody"`
 
-	SignInRetention time.Duration `json:"sign_in_retention" help:"how long the sign-in history of users is kept; 0 writes it only to the log"`
+	SignInRetention time.Duration `json:"sign_in_retention" deletes:"true" help:"how long the sign-in history of users is kept; 0 writes it only to the log"`
 }
 
 func defaultAuth() Auth {

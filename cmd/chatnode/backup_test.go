@@ -20,6 +20,8 @@ func TestWrongBackupLines(t *testing.T) {
 		"backup d --rate 50":                     "50MiB",
 		"backup d --layout files":                "tables or rows",
 		"backup d --deep":                        "backup verify",
+		"backup d --keep 6m":                     "write 180d for months",
+		"backup prune d --keep 6m":               "write 180d for months",
 		"backup list d --keep 1d":                "cannot be used with backup list",
 		"backup d --recipient AGE-SECRET-KEY-1X": "the recipient is a secret key",
 		"backup verify d --identity none":        "no such file",

@@ -103,11 +103,11 @@ func TestMembersAreNotPassedOver(t *testing.T) {
 		stderr string
 	}{
 		{user: "ann", args: []string{"send", "room", "1", "--create"}, stdout: "2\n"},
-		{user: "ann", args: []string{"send", "room", "2", "--create", "--member", "bob"}, stdout: "4\n"}, // 3 adds him
-		{user: "ann", args: []string{"send", "room", "3", "--create", "--member", "bob,ann"}, stdout: "5\n"},
+		{user: "ann", args: []string{"send", "room", "2", "--create", "--member", "bob"}, stdout: "4\n", stderr: "no user named bob"}, // 3 adds him
+		{user: "ann", args: []string{"send", "room", "3", "--create", "--member", "bob,ann"}, stdout: "5\n", stderr: "no user named bob"},
 		{user: "bob", args: []string{"send", "room", "4", "--create", "--member", "ann"}, stdout: "6\n"},
 		{user: "bob", args: []string{"send", "room", "5", "--create", "--member", "cas"}, code: cli.ExitFailure, stderr: "cas not added"},
-		{user: "ann", args: []string{"send", "room", "6", "--member", "cas"}, stdout: "8\n"},
+		{user: "ann", args: []string{"send", "room", "6", "--member", "cas"}, stdout: "8\n", stderr: "no user named cas"},
 		{user: "ann", args: []string{"send", "--to", "bob", "7", "--member", "cas"}, code: cli.ExitFailure, stderr: "cas not added"},
 		{user: "eve", args: []string{"send", "room", "8", "--create", "--member", "cas"}, code: cli.ExitFailure, stderr: "ask a member to add you"},
 		{user: "ann", args: []string{"send", "room", "x", "--member", "dan,no one"}, code: cli.ExitFailure, stderr: "dan, no one not added"},

@@ -19,6 +19,7 @@ import (
 
 	"github.com/chatnode/chatnode/internal/spelling"
 	"github.com/chatnode/chatnode/internal/textfile"
+	"github.com/chatnode/chatnode/internal/units"
 )
 
 // Source says where settings come from besides flags.
@@ -92,6 +93,13 @@ func Load[T any](flags *pflag.FlagSet, src Source, into *T) (out Loaded, err err
 			continue
 		}
 		value, err := s.convert(v.Get(s.Key))
+		if err == nil && s.Deletes {
+			typed := fmt.Sprint(v.Get(s.Key))
+			if o.From == "flag" {
+				typed = units.Typed(flags.Lookup(s.Flag))
+			}
+			err = units.CheckNotMonths(typed)
+		}
 		if err != nil {
 			invalid = append(invalid, fmt.Errorf("%s (set by %s): %w", s.Key, o.Name, err))
 		}

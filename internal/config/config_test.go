@@ -278,8 +278,10 @@ func TestValuesHaveTheKeysOfAFile(t *testing.T) {
 	var in settings
 	in.Log.Every, in.Peers, in.Count = time.Second, []string{"a"}, 7
 	want := []Value{
-		{"listen", "", "listen", "listen", false}, {"log.level", "", "log-level", "level", false}, {"log.every", time.Second, "log-every", "every", false},
-		{"peers", []string{"a"}, "peers", "peers", false}, {"count", 7, "", "", false}, {"open", false, "", "", false}, {"secret", "", "", "", false},
+		{"listen", "", "listen", "listen", false, false}, {"log.level", "", "log-level", "level", false, false},
+		{"log.every", time.Second, "log-every", "every", false, false},
+		{"peers", []string{"a"}, "peers", "peers", false, false}, {"count", 7, "", "", false, false},
+		{"open", false, "", "", false, false}, {"secret", "", "", "", false, false},
 	}
 	if diff := cmp.Diff(want, Values(in)); diff != "" {
 		t.Errorf("values (-want +got):\n%s", diff)
@@ -323,7 +325,7 @@ func TestListsOfSections(t *testing.T) {
 // TestSourcesShareOneSyntax checks that a value means the same as a flag, as an environment variable and in each format of file.
 func TestSourcesShareOneSyntax(t *testing.T) {
 	type limits struct {
-		Keep     time.Duration `json:"keep" help:"keep"`
+		Keep     time.Duration `json:"keep" deletes:"true" help:"keep"`
 		MaxBytes int64         `json:"max_bytes" help:"size"`
 		Open     bool          `json:"open" help:"open"`
 		Allow    string        `json:"allow" help:"allow" yesno:"true"`
@@ -354,5 +356,21 @@ func TestSourcesShareOneSyntax(t *testing.T) {
 	_, err := Load(new(pflag.FlagSet), Source{EnvPrefix: "T", Environ: []string{"T_MAX_BYTES=512M"}}, new(limits))
 	if err == nil || !strings.Contains(err.Error(), `max_bytes (set by T_MAX_BYTES): invalid size "512M"`) {
 		t.Errorf("an ambiguous size gives the error %v", err)
+	}
+	for period, isAmbiguous := range map[string]bool{"6m": true, "1.5m": true, "360s": false, "6m0s": false, "1h30m": false, "0m": false} {
+		fs := pflag.NewFlagSet(period, pflag.ContinueOnError)
+		Declare(fs, limits{}, func(string) bool { return true })
+		units.ExtendFlags(fs)
+		_, fromEnv := Load(fs, Source{EnvPrefix: "T", Environ: []string{"T_KEEP=" + period}}, new(limits))
+		_, fromFile := Load(fs, Source{File: write(t, "c.yaml", "keep: "+period)}, new(limits))
+		if err := fs.Set("keep", period); err != nil {
+			t.Fatal(err)
+		}
+		_, fromFlag := Load(fs, Source{}, new(limits))
+		for _, err := range []error{fromEnv, fromFile, fromFlag} {
+			if (err != nil) != isAmbiguous || err != nil && !strings.Contains(err.Error(), "not months") {
+				t.Errorf("the period %s gives the error %v", period, err)
+			}
+		}
 	}
 }

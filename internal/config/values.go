@@ -25,6 +25,8 @@ type Value struct {
 	// YesNo marks a string setting whose choices include yes and no. Every boolean is converted to one of these two words. The struct tag
 	// `yesno:"true"` sets it.
 	YesNo bool
+	// Deletes marks a period after which data is deleted; see [units.CheckNotMonths]. The struct tag `deletes:"true"` sets it.
+	Deletes bool
 }
 
 // isSize reports whether the setting is a number of bytes, which may be written with a unit.
@@ -38,6 +40,7 @@ func Values(cfg any) []Value { return values("", reflect.ValueOf(cfg)) }
 func values(prefix string, v reflect.Value) (all []Value) {
 	for field, value := range v.Fields() {
 		s := Value{Key: prefix + field.Tag.Get(keyTag), Value: value.Interface(), Help: field.Tag.Get("help"), YesNo: field.Tag.Get("yesno") != ""}
+		s.Deletes = field.Tag.Get("deletes") != ""
 		if value.Kind() == reflect.Struct {
 			all = append(all, values(s.Key+".", value)...)
 			continue

@@ -29,9 +29,9 @@ func ExtendFlags(fs *pflag.FlagSet) {
 	fs.VisitAll(func(f *pflag.Flag) {
 		switch f.Value.Type() {
 		case "bool":
-			f.Value = extended[bool]{f.Value, ParseBool}
+			f.Value = &extended[bool]{Value: f.Value, parse: ParseBool}
 		case "duration":
-			f.Value = extended[time.Duration]{f.Value, ParseDuration}
+			f.Value = &extended[time.Duration]{Value: f.Value, parse: ParseDuration}
 			if f.DefValue == "0s" {
 				f.DefValue = "0" // the help omits only this form of zero for a type that pflag does not know
 			}
@@ -43,13 +43,23 @@ func ExtendFlags(fs *pflag.FlagSet) {
 type extended[T any] struct {
 	pflag.Value
 	parse func(string) (T, error)
+	typed string
 }
 
 // Set implements [pflag.Value].
-func (e extended[T]) Set(text string) error {
+func (e *extended[T]) Set(text string) error {
+	e.typed = text
 	value, err := e.parse(text)
 	if err != nil {
 		return err
 	}
 	return e.Value.Set(fmt.Sprint(value))
+}
+
+// Typed returns the value of a duration flag as the user wrote it, or "" if it was not given. It requires [ExtendFlags].
+func Typed(f *pflag.Flag) string {
+	if e, ok := f.Value.(*extended[time.Duration]); ok {
+		return e.typed
+	}
+	return ""
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/big"
 	"regexp"
+	"strconv"
 	"strings"
 	"time"
 )
@@ -41,6 +42,17 @@ func ParseDuration(text string) (time.Duration, error) {
 		return 0, fmt.Errorf("the duration %q is too long: the limit is 292 years", text)
 	}
 	return time.Duration(sum.Int64()), nil
+}
+
+// CheckNotMonths rejects a period such as 6m. It is for periods after which data is deleted, where people often mean months.
+func CheckNotMonths(text string) error {
+	text = strings.TrimSpace(text)
+	number, inMinutes := strings.CutSuffix(text, "m")
+	n, err := strconv.ParseFloat(number, 64)
+	if isAmbiguous := inMinutes && err == nil && n > 0; !isAmbiguous {
+		return nil
+	}
+	return fmt.Errorf("%s means minutes, not months: write %.0fd for months, or %.0fs for minutes", text, n*30, n*60)
 }
 
 var (

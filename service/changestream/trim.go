@@ -19,7 +19,7 @@ const (
 
 // Config holds the settings under "changes".
 type Config struct {
-	Keep time.Duration `json:"keep" help:"how long the change stream keeps changes for consumers and cluster webhooks that have not read them"`
+	Keep time.Duration `json:"keep" deletes:"true" help:"how long the change stream keeps changes for consumers and cluster webhooks that have not read them"`
 }
 
 // DefaultConfig returns the default settings.

@@ -29,7 +29,7 @@ type Config struct {
 	Dir       string        `json:"dir" help:"directory for attachments (default: the subdirectory files of the data directory)"`
 	MaxBytes  int64         `json:"max_bytes" help:"maximum size of an attachment in bytes"`
 	UserBytes int64         `json:"user_bytes" help:"storage quota in bytes for the attachments of each user (0 = unlimited)"`
-	Keep      time.Duration `json:"keep" help:"age at which attachments are deleted; their messages are kept (0 = never delete)"`
+	Keep      time.Duration `json:"keep" deletes:"true" help:"age at which attachments are deleted; their messages are kept (0 = never delete)"`
 	S3        string        `json:"s3" help:"S3 bucket for large attachments: s3://BUCKET/PREFIX?endpoint=URL&from=8MiB (from= is the minimum attachment size)"`
 
 	CacheBytes int64 `json:"cache_bytes" help:"memory in bytes in which a front-end caches attachments and previews of up to 1 MiB (0 = no cache)"`

@@ -112,7 +112,7 @@ func TestSingleNodePostponesDeletions(t *testing.T) {
 	r.send(on(n), "brief", "ann", "due by either time")
 	n.SetClock(t, twoYears)
 	awaitOutput(t, commandAt(t, c, n, "status"), "degraded", "the time jumped 730 days ahead", "postponed for 24 hours")
-	awaitSaid(t, commandAt(t, c, n, "update", "brief", "--retention", "1s", "--user", "ann"), 0, "")
+	awaitSaid(t, commandAt(t, c, n, "update", "brief", "--retention", "1s", "--yes", "--user", "ann"), 0, "")
 	clustertest.Until(t, "the retention job has run", func() error {
 		if out, code := commandAt(t, c, n, "history", "brief", "--user", "ann")(); code != 0 || strings.Contains(out, "due by either time") {
 			return fmt.Errorf("the history is:\n%s", out)

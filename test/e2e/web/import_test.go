@@ -66,6 +66,37 @@ func TestLaterImport(t *testing.T) {
 	w.expects(".conv[aria-current] time", "text(e)", "Mar 4, 2020")
 }
 
+// TestAutoDeleteAsksBeforeDeleting shortens the retention period of a conversation with an old history, on a phone.
+func TestAutoDeleteAsksBeforeDeleting(t *testing.T) {
+	t.Parallel()
+	ann := newSubscriber(t)
+	w := writer{person: ann.person, cluster: ann.c, conv: "old"}
+	app, err := backend.New(backend.Config{
+		Addresses: ann.c.Addrs(), Secret: []byte(clustertest.Secret), HTTP: &http.Client{Transport: &http.Transport{DisableKeepAlives: true}},
+	})
+	w.must(nil, err)
+	members := []imports.Member{{User: "ann", Role: "owner"}}
+	entries := []imports.Entry{{Type: imports.Create, TimeMS: inMarch(1, 0), Sender: "ann", Kind: "group", Title: "Orders", Members: members}}
+	for _, ms := range []int64{inMarch(2, 0), inMarch(3, 0), time.Now().Add(-time.Hour).UnixMilli()} {
+		entries = append(entries, imports.Entry{Type: imports.Message, TimeMS: ms, Sender: "ann", Text: "Lunch?"})
+	}
+	w.must(app.Import(t.Context(), w.conv, imports.Batch{Source: "test", Entries: entries, Last: true}))
+	w.resize(window{width: 360, height: 740})
+	w.load("")
+	call[bool](w.person, "press", ".who", "Orders")
+	call[bool](w.person, "press", ".hero button", "Settings")
+	call[bool](w.person, "pick", "#kept", fmt.Sprint((30 * 24 * time.Hour).Milliseconds()))
+	call[bool](w.person, "press", "dialog .btn.main", "Save")
+	call[string](w.person, "says", "dialog", "Up to 2 messages that are older than 30 days")
+	accessible(w.person)
+	w.shot("confirm auto-delete")
+	call[bool](w.person, "press", "dialog button", "Cancel")
+	call[bool](w.person, "press", "dialog .btn.main", "Save") // it asks again only if nothing was saved, and the form has kept the choice
+	call[bool](w.person, "press", "dialog .btn.stop", "Delete")
+	call[bool](w.person, "gone", "dialog")
+	call[string](w.person, "says", ".hero", "Auto-delete messages: 30 days")
+}
+
 // originalTimes looks for the time of message 7 wherever it is shown.
 func originalTimes(w writer) {
 	ctx := w.t.Context()

@@ -89,7 +89,7 @@ The following forms do not need a running cluster:
 	}
 	fs := cmd.Flags()
 	fs.BoolVar(&f.asJSON, "json", false, "print the result as JSON")
-	fs.BoolVar(&f.withoutFiles, "without-files", false, "exclude uploaded files from the backup")
+	fs.BoolVar(&f.withoutFiles, "without-files", false, "exclude uploaded files from the backup; DEST must not contain any")
 	fs.BoolVar(&f.follow, "follow", false, "run a continuous backup: keep adding incremental and full backups until stopped")
 	fs.BoolVar(&f.incremental, "incremental", false, "add one incremental backup (takes a full backup first if DEST has none)")
 	fs.DurationVar(&f.every, "every", f.every, "interval between incremental backups (requires --follow)")
@@ -126,7 +126,9 @@ func (f *backupFlags) check(fs *pflag.FlagSet, args []string) (err error) {
 			err = cli.UsageError(fmt.Sprintf("--%s requires --follow", name))
 		}
 	})
-	switch {
+	switch months := units.CheckNotMonths(units.Typed(fs.Lookup("keep"))); {
+	case months != nil:
+		return cli.UsageError("--keep " + months.Error())
 	case fs.Changed("keep") && f.keep <= 0:
 		return cli.UsageError("--keep must be a positive duration, such as 14d; omit it to keep all backups")
 	case f.verifyEvery < 0:

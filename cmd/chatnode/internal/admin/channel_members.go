@@ -96,6 +96,7 @@ func (a *app) changeMember(cmd *cobra.Command, role *string) *cobra.Command {
 		if err != nil {
 			return err
 		}
+		a.WarnUnknown(ctx, c, args[1])
 		body := map[string]any{"changes": []map[string]string{{"user": args[1], "role": *role}}}
 		err = application.Do(ctx, backend.Request{Method: http.MethodPost, Path: membersPath(args[0]), Body: body, Key: client.NewID().String()}, nil)
 		if chat.CodeOf(err) == chat.AlreadyMember {

@@ -10,6 +10,8 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
+	"strings"
 	"sync"
 	"time"
 
@@ -68,6 +70,17 @@ func (c *Client) WithTimeout(timeout time.Duration) *Client {
 // Get sends a GET request and decodes the JSON response into result.
 func (c *Client) Get(ctx context.Context, path string, result any) error {
 	return c.Do(ctx, http.MethodGet, path, nil, result)
+}
+
+// Profiles returns the profiles of up to 100 users.
+func (c *Client) Profiles(ctx context.Context, users ...chat.UserID) ([]client.Profile, error) {
+	ids := make([]string, len(users))
+	for i, u := range users {
+		ids[i] = string(u)
+	}
+	var answer struct{ Users []client.Profile }
+	err := c.Get(ctx, "/v1/users?ids="+url.QueryEscape(strings.Join(ids, ",")), &answer)
+	return answer.Users, err
 }
 
 // Post sends body as JSON and decodes the JSON response into result.

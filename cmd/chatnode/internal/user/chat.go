@@ -87,9 +87,7 @@ latest message. To choose another message, put its number first, as in
 		if fresh && chat.DirectPeer(conv, c.Welcome().User) == "" {
 			s.say("created %s; use /add USER to add members", conv)
 		}
-		if to != "" {
-			a.warnUnknown(cmd, c, chat.UserID(to))
-		}
+		a.warnUnknown(cmd, c, conv, to, members)
 		if left != nil {
 			s.complain(left)
 		}

@@ -192,7 +192,10 @@ values.
 With --history visible, new members can read the messages from now on. With
 --history all, current and new members can also read all earlier messages; only
 an owner can choose this. Every user can read the whole history of a public
-channel.`,
+channel.
+
+A retention period also applies to existing messages. If it would delete any,
+the command reports how many, and changes nothing until you add --yes.`,
 		Example: `  chatnode conversation update tea --topic "green or black" --avatar 🍵
   chatnode conversation update news --open --listed --post admins
   chatnode conversation update news --members-max 100000
@@ -204,6 +207,7 @@ channel.`,
 	cli.AliasFlags(fs, map[string]string{"keep": "retention", "slow": "slow-mode"})
 	sharedSettingFlags(fs)
 	fs.Bool("listed", false, "list the public channel in the channel directory, so that any user can join (undo with --listed=false)")
+	fs.Bool("yes", false, "confirm a --retention that deletes existing messages")
 	fs.String("history", "", "chat history for new members: hidden, visible or all")
 	for _, s := range chat.SettingFields {
 		switch f := flagOf(s); s.In(new(chat.Settings)).(type) {
@@ -222,6 +226,9 @@ channel.`,
 		}
 		if ch == (client.Changes{}) {
 			return cli.UsageError("nothing to update: specify --title, --topic, --avatar, --retention, --slow-mode, --open or another setting")
+		}
+		if err := checkRetention(ctx, c, conv, fs); err != nil {
+			return err
 		}
 		_, err = c.Alter(ctx, conv, ch)
 		return err
@@ -423,6 +430,7 @@ conversation as "--encrypted NAME" or by its ID, d~~NAME.`,
 		if _, err := createAgreed(ctx, c, n); err != nil {
 			return err
 		}
+		a.sayAll(unknownMembers(ctx, c, conv, members))
 		a.sayAll(a.privacyNotes(ctx, cmd, c, conv))
 		return a.Printf("%s\n", conv)
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
+	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
 )
 
 // open creates the conversation if it does not exist and `create` is true, and adds the given users as members. The
@@ -85,6 +86,23 @@ func invite(ctx context.Context, c *client.Client, conv chat.ConvID, users []str
 		newcomers = newcomers[n:]
 	}
 	return nil
+}
+
+// unknownMembers returns a warning about each new member whose name may be mistyped. It asks the member list first, because the server
+// limits how many other unknown names a user may learn.
+func unknownMembers(ctx context.Context, c *client.Client, conv chat.ConvID, users []string) (warnings []string) {
+	if len(users) == 0 {
+		return nil
+	}
+	others := slices.Clone(users)
+	found, _ := c.FindMembers(ctx, client.MemberQuery{Conv: conv, Limit: chat.InfoMembersMax}) // whoever it omits is looked up
+	for _, m := range found.Members {
+		if name := string(m.User); m.Invited && slices.Contains(users, name) {
+			warnings = append(warnings, fmt.Sprintf("no user named %s has signed in yet, so that name was only invited: check the spelling", name))
+			others = slices.DeleteFunc(others, func(other string) bool { return other == name })
+		}
+	}
+	return append(warnings, cli.UnknownUsers(ctx, c, others...)...)
 }
 
 // findMember reports whether a user is a member of a conversation of any size, and whether that member has no account yet.

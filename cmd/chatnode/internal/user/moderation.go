@@ -32,6 +32,7 @@ be a member. You must be an admin of the conversation.`,
 	revoke := cmd.Flags().Bool("revoke-link", false, "also revoke the invite link with which the user joined")
 	return a.conversationCommand(cmd, func(ctx context.Context, c *client.Client, conv chat.ConvID, args []string) error {
 		user := chat.UserID(args[0])
+		a.WarnUnknown(ctx, c, args[0])
 		err := c.Ban(ctx, conv, user, *reason)
 		if err == nil && *revoke {
 			err = a.revokeLinkOf(ctx, c, conv, user)
@@ -61,6 +62,7 @@ func (a *app) unbanCommand() *cobra.Command {
 		Example: "  chatnode conversation unban tea eve",
 		Args:    cobra.ExactArgs(2),
 	}, func(ctx context.Context, c *client.Client, conv chat.ConvID, args []string) error {
+		a.WarnUnknown(ctx, c, args[0])
 		return c.Unban(ctx, conv, chat.UserID(args[0]))
 	})
 }
@@ -81,6 +83,7 @@ restriction. You must be an admin of the conversation.`,
 		if *duration < chat.MinRestrictionDuration || *duration > chat.MaxRestrictionDuration {
 			return cli.UsageError("--for must be between 1s and 366d")
 		}
+		a.WarnUnknown(ctx, c, args[0])
 		return c.Restrict(ctx, conv, chat.UserID(args[0]), *duration, *reason)
 	})
 }
@@ -92,6 +95,7 @@ func (a *app) unrestrictCommand() *cobra.Command {
 		Example: "  chatnode conversation unrestrict tea bob",
 		Args:    cobra.ExactArgs(2),
 	}, func(ctx context.Context, c *client.Client, conv chat.ConvID, args []string) error {
+		a.WarnUnknown(ctx, c, args[0])
 		return c.Unrestrict(ctx, conv, chat.UserID(args[0]))
 	})
 }

@@ -47,6 +47,7 @@ admin of the conversation, or use a token with the application role.`,
 	}
 	yes := cmd.Flags().Bool("yes", false, "confirm the deletion")
 	return a.conversationCommand(cmd, func(ctx context.Context, c *client.Client, conv chat.ConvID, args []string) error {
+		a.WarnUnknown(ctx, c, args[0])
 		if !*yes {
 			return cli.UsageError(fmt.Sprintf("this would permanently delete all messages from %q in the conversation: add --yes to confirm", args[0]))
 		}

@@ -6,7 +6,6 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"net/url"
 	"strings"
 	"sync"
 	"time"
@@ -71,13 +70,11 @@ func (s *sender) run(cmd *cobra.Command, args []string) (err error) {
 	if err := s.open(cmd); err != nil {
 		return err
 	}
-	if s.m.To != "" {
-		defer func() {
-			if err == nil {
-				s.app.warnUnknown(cmd, s.c, s.m.To)
-			}
-		}()
-	}
+	defer func() {
+		if err == nil {
+			s.app.warnUnknown(cmd, s.c, s.m.Conv, string(s.m.To), s.members)
+		}
+	}()
 	if len(s.files.paths) > 0 {
 		return s.withFiles(cmd.Context(), args)
 	}
@@ -105,22 +102,14 @@ func (s *sender) checkMessage(args []string) error {
 	return err
 }
 
-// warnUnknown prints a warning if no user has ever signed in as u, because the name may be mistyped.
-func (a *app) warnUnknown(cmd *cobra.Command, of *client.Client, u chat.UserID) {
-	c, err := a.Connect(cmd)
-	if err != nil {
-		return // the warning is optional
-	}
+// warnUnknown warns about the recipient `to`, if any, and about the members whose names may be mistyped.
+func (a *app) warnUnknown(cmd *cobra.Command, c *client.Client, conv chat.ConvID, to string, members []string) {
 	ctx, cancel := requestContext(cmd)
 	defer cancel()
-	var who struct {
-		Unknown bool `json:"unknown"`
-	}
-	if err := c.Get(ctx, "/v1/users/"+url.PathEscape(string(u)), &who); err == nil && who.Unknown {
-		fmt.Fprintf(a.Stderr, "chatnode: no user named %s has signed in yet: check the spelling\n", u)
-		if hasFeature(of, "people") {
-			fmt.Fprintln(a.Stderr, "chatnode: a user who registers that name later will not see earlier messages")
-		}
+	if to == "" {
+		a.sayAll(unknownMembers(ctx, c, conv, members))
+	} else if a.WarnUnknown(ctx, c, to) {
+		fmt.Fprintln(a.Stderr, "chatnode: a user who registers that name later will not see earlier messages")
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
+	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -71,6 +72,9 @@ func (c *slashCommands) forward(ctx context.Context, from wire.Source, to []stri
 			done = append(done, fmt.Sprintf("#%d was added to Saved messages", from.Seq))
 		} else {
 			done = append(done, fmt.Sprintf("#%d was forwarded to %s", from.Seq, name))
+			if m.To != "" {
+				done = append(done, cli.UnknownUsers(ctx, c.c, string(m.To))...)
+			}
 		}
 	}
 	return strings.Join(done, "\n"), errors.Join(failed...)

@@ -1,5 +1,5 @@
 // The panel about a conversation: its members, and what the user has set for it.
-import { html, useEffect, useState } from "../ui/view.js";
+import { html, useEffect, useRef, useState } from "../ui/view.js";
 import { mayChangeSettings, mayInvite, mayModerate, maySetTopic, owns } from "../../sdk/access.js";
 import { PictureEditor } from "../attachments/optional.js";
 import { NameHint } from "../channels/name-hint.js";
@@ -26,6 +26,7 @@ import { Switch } from "../ui/switch.js";
 import { AccessFields } from "./access-fields.js";
 import { MemberLimit } from "./member-limit.js";
 import { Members } from "./members.js";
+import { countExpiring } from "./retention.js";
 import { findRole, roleForNewMembers, setRole } from "./roles.js";
 import { WebhooksDialog } from "./webhooks-dialog.js";
 
@@ -125,15 +126,31 @@ function Rename({ model, room, go, onClose }) {
   const type = (field) => (value) => setTyped((now) => ({ ...now, [field]: value }));
   const typeText = (field) => (event) => type(field)(event.target.value);
   const { title, topic, retention_ms, slow_ms, kind, members_max } = { ...room.info, ...typed };
-  const run = async () => {
+  const expiring = useRef(0); // how many messages the new retention period would delete
+  const [confirming, setConfirming] = useState(false);
+  const save = async () => {
     const now = Object.entries(typed).filter(([, value]) => value !== undefined).map(([name, value]) => [name, value.trim?.() ?? value]);
     const changes = now.filter(([name, value]) => (value || null) !== (room.info?.[name] || null));
     if (!changes.length) return;
     await model.client.alter(room.id, { ...Object.fromEntries(changes), ...(typed.share_history && { policy: "all" }) });
     await room.loadInfo();
   };
+  const run = async () => {
+    expiring.current = typed.retention_ms ? await countExpiring(model.client, room.id, typed.retention_ms) : 0;
+    if (!expiring.current) await save();
+  };
+  const closeOrConfirm = () => (expiring.current ? setConfirming(true) : onClose());
+  const backToForm = () => {
+    expiring.current = 0;
+    setConfirming(false);
+  };
+  if (confirming) {
+    return html`<${FormDialog} key="confirm" title=${t("details.autoDeleteTitle")} button=${t("messages.delete")} danger
+      run=${() => save().then(onClose)} onClose=${backToForm}>
+      <p>${t("details.autoDeleteWarning", { count: expiring.current, duration: spanName(retention_ms) })}</p><//>`;
+  }
   return html`<${FormDialog} title=${t("common.settings")} button=${t("common.save")}
-    disabled=${!!room.info?.title && !title?.trim()} obstacle=${!mayChangeSettings(room) && t("error.forbidden")} run=${run} onClose=${onClose}>
+    disabled=${!!room.info?.title && !title?.trim()} obstacle=${!mayChangeSettings(room) && t("error.forbidden")} run=${run} onClose=${closeOrConfirm}>
     <${Field} id="title" label=${t("common.name")} value=${title ?? ""} onInput=${typeText("title")} dir="auto" maxlength="80" autofocus />
     ${!room.private && (typed.title || typed.listed) && html`<${NameHint} model=${model} title=${title ?? ""} except=${room.id} go=${go} onClose=${onClose} />`}
     <${TopicField} room=${room} value=${topic ?? ""} onInput=${typeText("topic")} />
