@@ -88,8 +88,8 @@ func TestAutoDeleteAsksBeforeDeleting(t *testing.T) {
 	call[bool](w.person, "pick", "#kept", fmt.Sprint((30 * 24 * time.Hour).Milliseconds()))
 	call[bool](w.person, "press", "dialog .btn.main", "Save")
 	call[string](w.person, "says", "dialog", "Up to 2 messages that are older than 30 days")
-	accessible(w.person)
 	w.shot("confirm auto-delete")
+	accessible(w.person)
 	call[bool](w.person, "press", "dialog button", "Cancel")
 	call[bool](w.person, "press", "dialog .btn.main", "Save") // it asks again only if nothing was saved, and the form has kept the choice
 	call[bool](w.person, "press", "dialog .btn.stop", "Delete")
