@@ -92,7 +92,8 @@ func TestSecretsDoNotCrossTheNetworkInPlaintext(t *testing.T) {
 		for _, command := range []string{"login ann", "account whoami", "account logout"} {
 			cmd := exec.CommandContext(t.Context(), clustertest.Binary(t), append(strings.Fields(command), "--addr", addr)...)
 			cmd.Env, cmd.Stdin = environ, strings.NewReader("correct horse\n")
-			if out, _ := cmd.CombinedOutput(); tunnels.Swap(0) == 0 {
+			out, _ := cmd.CombinedOutput()
+			if tunnels.Swap(0) == 0 {
 				t.Errorf("%s --addr %s did not try HTTPS: %s", command, addr, out)
 			}
 		}

@@ -116,7 +116,7 @@ func TestAccountsAndAttachments(t *testing.T) {
 		contains(t, string(content), "the content")
 		contains(t, c.get(t, "bob", "/v1/profile"), "Real bob")
 		contains(t, c.run(t, 0, args...), "1  attachments\n", "wrote 0 password links")
-		contains(t, c.run(t, 0, args[:3]...), "1  attachments\n")
+		contains(t, c.run(t, 0, "import", "slack", args[2], skipFiles), "1  attachments\n")
 	})
 	t.Run("single sign-on", func(t *testing.T) {
 		contains(t, c.run(t, 1, "import", "slack", people(t, 1, "Ucy cy cy@example.org"), "--sso-prefix", "Staff:", "--dry-run"), "(configured: staff:)")

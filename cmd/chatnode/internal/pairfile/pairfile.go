@@ -188,7 +188,8 @@ func tableRows(text string, header line, columns [2]int) (rows []Row, others []s
 		if wrong, ok := errors.AsType[*csv.ParseError](err); ok {
 			return nil, nil, fmt.Errorf("line %d: %w: put the cell in quotes, and double the quotes in it", header.number+wrong.StartLine, wrong.Err)
 		}
-		if trim(cells); isBlank(cells) {
+		trim(cells)
+		if isBlank(cells) {
 			continue
 		}
 		number, _ := r.FieldPos(0)
