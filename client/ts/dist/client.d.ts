@@ -220,7 +220,10 @@ export declare class Client<S extends Sealer = Sealer> {
     removeReaction(conv: string, target: number, emoji: string): Promise<Ack>;
     /** Pins a message for all members, or unpins it if `pinned` is false. Requires the server feature `messages`. */
     pin(conv: string, target: number, pinned?: boolean): Promise<Ack>;
-    /** Creates an invitation that lets anyone with its code join the conversation. Requires the admin role. With `guest`, new users become guests. */
+    /**
+     * Creates an invitation that lets anyone with its code join the conversation. Requires the admin role. New users become guests, unless
+     * `guest` is false or the conversation is a public channel.
+     */
     invite(conv: string, options?: {
         role?: Role;
         uses?: number;

@@ -403,7 +403,10 @@ export class Client {
     pin(conv, target, pinned = true) {
         return this.request({ type: pinned ? "pin" : "unpin", conv, id: newID(), target });
     }
-    /** Creates an invitation that lets anyone with its code join the conversation. Requires the admin role. With `guest`, new users become guests. */
+    /**
+     * Creates an invitation that lets anyone with its code join the conversation. Requires the admin role. New users become guests, unless
+     * `guest` is false or the conversation is a public channel.
+     */
     invite(conv, options = {}) {
         return this.request({ type: "invite", conv, code: randomHex(16), ...options });
     }

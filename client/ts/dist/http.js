@@ -1,3 +1,4 @@
+import { schemeAdvice } from "./address.js";
 import { ChatError, errorOf } from "./errors.js";
 import { heardDate } from "./ids.js";
 const answerWithin = 30_000;
@@ -25,7 +26,7 @@ export async function http(base, method, path, request = {}, within = answerWith
     catch (cause) {
         if (signal?.aborted)
             throw new ChatError("canceled", "the request was canceled", 0, { cause });
-        throw new ChatError("unavailable", `no response from ${base}`, 0, { cause });
+        throw new ChatError("unavailable", `no response from ${base}${schemeAdvice(base)}`, 0, { cause });
     }
     finally {
         clearTimeout(timer);

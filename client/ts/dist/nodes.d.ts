@@ -19,7 +19,7 @@ export declare class Nodes {
     private asked;
     private asking;
     /**
-     * @param addresses One or more node addresses, each `host:port` or a URL.
+     * @param addresses One or more node addresses, each a URL or `host:port`, which means https except on loopback.
      * @param options With `discover: false`, only the given addresses are used, for example those of a proxy.
      */
     constructor(addresses: string | string[], options?: {

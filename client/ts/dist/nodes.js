@@ -25,7 +25,7 @@ export class Nodes {
     asked = -discoverEvery; // when the nodes were last requested; Infinity disables discovery
     asking;
     /**
-     * @param addresses One or more node addresses, each `host:port` or a URL.
+     * @param addresses One or more node addresses, each a URL or `host:port`, which means https except on loopback.
      * @param options With `discover: false`, only the given addresses are used, for example those of a proxy.
      */
     constructor(addresses, options) {

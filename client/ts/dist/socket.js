@@ -1,3 +1,4 @@
+import { schemeAdvice } from "./address.js";
 import { ChatError, codeOfClose, errorOf } from "./errors.js";
 export const frameBytes = 512 * 1024; // the server's frame size limit
 const frameObjects = 512;
@@ -24,7 +25,7 @@ export class Connection {
         const socket = (this.socket = new Class(url, ["chatnode.v1.json"]));
         socket.onopen = () => socket.send(JSON.stringify({ type: "hello", ref: 1, ...hello, version: 1 }));
         socket.onmessage = ({ data }) => this.read(data);
-        socket.onerror = () => this.close(new ChatError("unavailable", `cannot connect to ${url}`));
+        socket.onerror = () => this.close(new ChatError("unavailable", `cannot connect to ${url}${schemeAdvice(url)}`));
         socket.onclose = ({ code, reason }) => this.close(new ChatError(codeOfClose(code), reason || "the connection was lost"));
     }
     /** Queues an object. Objects that are queued in the same task are batched into one frame. */

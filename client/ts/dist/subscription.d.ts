@@ -106,7 +106,7 @@ export declare class Subscription implements AsyncIterable<Entry> {
     /** Used by the client when the server ends the subscription. */
     unsubscribed(frame: Frame): void;
     private opened;
-    /** Fetches the entries that a removed user may still read, up to the entry that records the removal. */
+    /** Fetches the entry that removed the user, which a subscription that was open at the time would have delivered. */
     private readRest;
     private refused;
     private hand;

@@ -200,7 +200,7 @@ export class Subscription {
         else
             this.refused(error);
     }
-    /** Fetches the entries that a removed user may still read, up to the entry that records the removal. */
+    /** Fetches the entry that removed the user, which a subscription that was open at the time would have delivered. */
     readRest(why) {
         const opening = this.opening;
         this.write({ type: "history", conv: this.conv, after: this.next - 1 }, (frame) => {

@@ -410,6 +410,10 @@ export class LiveTimeline extends Observable {
         this.subscription = undefined;
         this.sampling = false;
         this.#incoming.flush();
+        const last = this.log.newest?.entries.at(-1);
+        const removed = error.code === "not_found" && last?.type === "member_removed";
+        if (removed && !this.info?.open)
+            this.log.expire(last.time - 1); // a former member may read only that entry
         const unwritten = error.code === "not_found" && !this.log.newest && this.direct && this.key === this.id; // the first message creates it
         [this.status, this.error] = unwritten ? ["live", undefined] : ["failed", error];
         if (unwritten)
