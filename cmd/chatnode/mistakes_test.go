@@ -54,6 +54,11 @@ func TestOrdinaryMistakesAreCaught(t *testing.T) {
 	expect(cli.ExitOK, update+"16d", "")
 	expect(cli.ExitOK, update+"0", "")
 
+	expect(cli.ExitOK, "conversation update lobby --open=false", "")
+	expect(cli.ExitUsage, "conversation update lobby --open", "every user could then read the channel's whole history")
+	expect(cli.ExitOK, "conversation update lobby --open --yes", "")
+	expect(cli.ExitOK, "conversation update lobby --listed", "")
+
 	expect(cli.ExitOK, "conversation create tea --member bob,bbo", "no user named bbo")
 	expect(cli.ExitUsage, "conversation update tea --retention 6m", "each new message")
 	expect(cli.ExitOK, "conversation create cake --member Bob", "did you mean bob?")

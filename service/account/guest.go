@@ -29,14 +29,14 @@ func guestFlag(guest bool) user.Flags {
 	return 0
 }
 
-// SetGuest converts a member to a guest, or a guest to a member. The user keeps their conversations, except for the default channels of a
-// guest who has never signed in. A new guest's invite links and incoming webhooks are revoked.
+// SetGuest converts a member to a guest, or a guest to a member. The user keeps their conversations, except for those that a new guest got
+// only by default. A new guest's invite links and incoming webhooks are revoked.
 func (s *Provisioning) SetGuest(ctx context.Context, u chat.UserID, guest bool) error {
 	if err := s.needGuests("convert an account", true); err != nil {
 		return err
 	}
 	m, err := s.mailbox(ctx, u)
-	if err == nil && guest && m.Account.Epoch == 0 {
+	if err == nil && guest {
 		err = s.withdrawDefaults(ctx, &m)
 	}
 	if err != nil {

@@ -104,6 +104,10 @@ func TestGuestsWithSSO(t *testing.T) {
 		return strings.Contains(w.must("eve", "GET", "/v1/conversations/general/members", ""), "staff:converted")
 	})
 	w.must("root", "POST", "/v1/admin/users/guest", `{"user":"staff:converted","guest":true}`)
+	if members := w.must("eve", "GET", "/v1/conversations/general/members", ""); strings.Contains(members, "staff:converted") {
+		t.Errorf("a guest who had signed in as a member is still in the default channel: %s", members)
+	}
+	w.must("eve", "POST", "/v1/conversations/general/members", `{"changes":[{"user":"staff:converted","role":"writer"}]}`)
 	w.expect(200, `"conversations":["general"],"default_channels":["general"]`, "root", "GET", "/v1/admin/users?filter=guests&q=staff:converted", "")
 
 	// A membership that someone has granted remains.

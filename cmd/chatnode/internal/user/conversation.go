@@ -195,9 +195,10 @@ an owner can choose this. Every user can read the whole history of a public
 channel.
 
 A retention period also applies to existing messages. If it would delete any,
-the command reports how many, and changes nothing until you add --yes.`,
+the command reports how many, and changes nothing until you add --yes. It also
+needs --yes to publish a private channel that has messages.`,
 		Example: `  chatnode conversation update tea --topic "green or black" --avatar 🍵
-  chatnode conversation update news --open --listed --post admins
+  chatnode conversation update news --open --listed --post admins --yes
   chatnode conversation update news --members-max 100000
   chatnode conversation update tea --history visible --invite members
   chatnode conversation update tea --retention 30d --slow-mode 30s`,
@@ -207,7 +208,7 @@ the command reports how many, and changes nothing until you add --yes.`,
 	cli.AliasFlags(fs, map[string]string{"keep": "retention", "slow": "slow-mode"})
 	sharedSettingFlags(fs)
 	fs.Bool("listed", false, "list the public channel in the channel directory, so that any user can join (undo with --listed=false)")
-	fs.Bool("yes", false, "confirm a --retention that deletes existing messages")
+	fs.Bool("yes", false, "confirm that existing messages are deleted by --retention, or published by --open")
 	fs.String("history", "", "chat history for new members: hidden, visible or all")
 	for _, s := range chat.SettingFields {
 		switch f := flagOf(s); s.In(new(chat.Settings)).(type) {
@@ -227,7 +228,7 @@ the command reports how many, and changes nothing until you add --yes.`,
 		if ch == (client.Changes{}) {
 			return cli.UsageError("nothing to update: specify --title, --topic, --avatar, --retention, --slow-mode, --open or another setting")
 		}
-		if err := checkRetention(ctx, c, conv, fs); err != nil {
+		if err := checkConfirmed(ctx, c, conv, fs); err != nil {
 			return err
 		}
 		_, err = c.Alter(ctx, conv, ch)

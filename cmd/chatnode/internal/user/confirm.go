@@ -14,10 +14,33 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// checkRetention returns an error that asks for --yes if the flag --retention would delete existing messages, or may be meant as months.
+// checkConfirmed returns an error that asks for --yes if an update would publish or delete existing messages.
+func checkConfirmed(ctx context.Context, c *client.Client, conv chat.ConvID, fs *pflag.FlagSet) error {
+	if yes, _ := fs.GetBool("yes"); yes {
+		return nil
+	}
+	if err := checkPublishing(ctx, c, conv, fs); err != nil {
+		return err
+	}
+	return checkRetention(ctx, c, conv, fs)
+}
+
+func checkPublishing(ctx context.Context, c *client.Client, conv chat.ConvID, fs *pflag.FlagSet) error {
+	open, _ := fs.GetBool("open")
+	if listed, _ := fs.GetBool("listed"); !open && !listed {
+		return nil
+	}
+	info, err := c.Info(ctx, conv)
+	if isPrivateChannel := info.Kind == chat.Channel && !info.Open; err != nil || !isPrivateChannel || info.MsgNo == 0 {
+		return err
+	}
+	return cli.UsageError(fmt.Sprintf("every user could then read the channel's whole history, with up to %d messages: add --yes to confirm", info.MsgNo))
+}
+
+// checkRetention also asks if the period may be meant as months.
 func checkRetention(ctx context.Context, c *client.Client, conv chat.ConvID, fs *pflag.FlagSet) error {
 	period, _ := fs.GetDuration("retention")
-	if yes, _ := fs.GetBool("yes"); yes || period == 0 {
+	if period == 0 {
 		return nil
 	}
 	n, err := countExpiring(ctx, c, conv, period)
