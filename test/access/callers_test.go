@@ -83,9 +83,10 @@ func TestWhatEachCallerCanLearnOrChange(t *testing.T) {
 	var adminRows []callerRow
 	for _, operation := range declaredOperations(t) {
 		switch method, path, _ := strings.Cut(operation, " "); {
+		case slices.ContainsFunc(rows, func(r callerRow) bool { return r.operation() == operation }):
 		case strings.HasPrefix(path, "/v1/admin/"):
 			adminRows = append(adminRows, callerRow{slices.Repeat([]string{refusedCell}, len(callerKinds)), method, path, ""})
-		case !slices.ContainsFunc(rows, func(r callerRow) bool { return r.operation() == operation }):
+		default:
 			t.Errorf("%s has no row for %s: decide what each caller may do with it", callersTable, operation)
 		}
 	}
