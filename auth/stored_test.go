@@ -74,7 +74,11 @@ func TestWithdrawnSecret(t *testing.T) {
 			t.Fatal(err)
 		}
 		v.Use(&auth.Schemes{Own: schemeOf(t, "", nextSecret), Cluster: "c"})
-		if _, err = v.Recheck(p); survives && err != nil || !survives && !errors.Is(err, auth.ErrWithdrawn) {
+		var want error = auth.ErrWithdrawn
+		if survives {
+			want = nil
+		}
+		if _, err = v.Recheck(p); !errors.Is(err, want) {
 			t.Errorf("Recheck(%+v) = %v", p, err)
 		}
 	}

@@ -102,7 +102,8 @@ func TestGuestsLearnNoAddresses(t *testing.T) {
 		for _, in := range []chat.ConvID{"", "ticket"} {
 			for _, text := range []string{"agent", address, "k.lee@ex", "lee"} {
 				found, _, err := h.FindPeople(t.Context(), account.Search{Asker: "ann", Guest: guest, Text: text, Conv: in, Limit: 1})
-				if matches := !guest || text == "agent"; err != nil || (len(found) == 1) != matches || matches && found[0].Address != want {
+				matches, wrongAddress := !guest || text == "agent", len(found) == 1 && found[0].Address != want
+				if err != nil || (len(found) == 1) != matches || wrongAddress {
 					t.Errorf("guest %t: %q in %q finds %+v, %v", guest, text, in, found, err)
 				}
 			}

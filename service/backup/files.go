@@ -129,7 +129,7 @@ func (c *fileCopier) close() {
 // checkWithoutFiles refuses to add a backup without attachments to a repository that has some. Such a backup references none of them, so
 // pruning would delete them all once the other backups have expired.
 func (p *Repository) checkWithoutFiles(ctx context.Context) error {
-	if !p.o.WithoutFiles || p.Prunable() != nil {
+	if canPrune := p.Prunable() == nil; !p.o.WithoutFiles || !canPrune {
 		return nil
 	}
 	err := p.objects.walk(ctx, filesDir, func(object) error { return errStopFetching })

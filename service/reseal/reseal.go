@@ -30,9 +30,9 @@ const (
 	pollEvery       = 2 * time.Second
 	commandsPerStep = 100
 
-	// The pause between two scans of a Raft group doubles from pauseMin. Scans are repeated because other processes may switch to a new
+	// The pause between two scans of a Raft group doubles from pauseFirst. Scans are repeated because other processes may switch to a new
 	// secret later than this one, and because slots move.
-	pauseMin      = 5 * time.Second
+	pauseFirst    = 5 * time.Second
 	pauseMax      = 10 * time.Minute
 	pauseReported = time.Minute // the maximum while the status names something, which the operator may be correcting
 )
@@ -142,7 +142,7 @@ func (j *Job) finish(g shard.GroupID, s *scan) {
 	j.results[g] = s.result
 	j.mu.Unlock()
 
-	pause := min(max(2*s.pause, pauseMin), pauseMax)
+	pause := min(max(2*s.pause, pauseFirst), pauseMax)
 	if s.failed || s.found.Unreadable.Count+s.found.Paused.Count > 0 {
 		pause = min(pause, pauseReported)
 	}

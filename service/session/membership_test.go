@@ -51,7 +51,7 @@ func (l *life) owed(from, head chat.Seq) (want []chat.Seq, end chat.Seq) {
 // cutShort adapts the owed entries to a subscriber who was behind while bob was not a member, and so got only his latest removal next.
 func (l *life) cutShort(owed, got []chat.Seq) []chat.Seq {
 	last := len(got) - 1
-	if last < 0 || last >= len(owed) || got[last] < owed[len(owed)-1] || !slices.Contains(l.left, got[last]) {
+	if inRange := last >= 0 && last < len(owed); !inRange || got[last] < owed[len(owed)-1] || !slices.Contains(l.left, got[last]) {
 		return owed
 	}
 	return append(owed[:last], got[last])

@@ -37,7 +37,10 @@ func NewPairs(b Backend) *Pairs { return &Pairs{backend: b} }
 
 // needsRead reports whether [Pairs.blocked] has no cached answer for a conversation.
 func (p *Pairs) needsRead(id chat.ConvID) bool {
-	return p != nil && !rows.IsDirect(id) && !p.crowds.trusted(id) && !p.pairs.trusted(id)
+	if p == nil || rows.IsDirect(id) {
+		return false
+	}
+	return !p.crowds.trusted(id) && !p.pairs.trusted(id)
 }
 
 // forget is called after this node has changed the members of a conversation, or the block that a direct conversation holds.

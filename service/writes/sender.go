@@ -265,7 +265,8 @@ func (s *Sender) expandUserGroups(ctx context.Context, m *Outgoing) (err error) 
 
 // MayWait reports whether a step that is usually fast will wait for the network.
 func (s *Sender) MayWait(m *Outgoing) bool {
-	return s.recipientIsFar(m.cmd.Conv) || s.pairIsFar(m) || s.userGroups.NeedsRead(m.cmd.Mentions) || s.needsLookup(m)
+	blocksAreFar := s.recipientIsFar(m.cmd.Conv) || s.pairIsFar(m)
+	return blocksAreFar || s.userGroups.NeedsRead(m.cmd.Mentions) || s.needsLookup(m)
 }
 
 // Submit proposes a prepared message or edit without waiting. The callback of m may run before Submit returns. If earlier messages of the

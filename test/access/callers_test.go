@@ -213,10 +213,12 @@ func (o *office) frame(kind string, row callerRow) (code, response string) {
 	}
 	defer ws.Close()
 	fields := map[string]any{"type": row.target, "conv": o.conv, "id": newID(), "ref": 7}
-	err = json.Unmarshal([]byte(cmp.Or(o.fill(kind, row.body), "{}")), &fields)
+	if err := json.Unmarshal([]byte(cmp.Or(o.fill(kind, row.body), "{}")), &fields); err != nil {
+		o.t.Fatal(err)
+	}
 	maps.DeleteFunc(fields, func(_ string, value any) bool { return value == nil })
-	if err == nil {
-		err = cmp.Or(ws.SetReadDeadline(time.Now().Add(patience)), ws.WriteJSON([]any{map[string]any{"type": "hello", "device": newID()}, fields}))
+	if err = ws.SetReadDeadline(time.Now().Add(patience)); err == nil {
+		err = ws.WriteJSON([]any{map[string]any{"type": "hello", "device": newID()}, fields})
 	}
 	last := `"ref":7`
 	if row.target == "subscribe" {

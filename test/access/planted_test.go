@@ -24,7 +24,7 @@ import (
 
 const (
 	plantedWord = "hunter2"
-	lastWord = "that is all" // the text of the last message, at which streams are complete
+	lastWord    = "that is all" // the text of the last message, at which streams are complete
 )
 
 // planting is a conversation in which a message has had a password. The watcher has been subscribed all along, which keeps the recent
@@ -200,6 +200,7 @@ func (p *planting) checkRoutes(user string) {
 
 // readRoutes returns the parameters of each GET route of the client API.
 func readRoutes(t *testing.T) map[string][]string {
+	t.Helper()
 	type parameter struct {
 		Name string
 		Ref  string `json:"$ref"`
@@ -243,7 +244,8 @@ func (p *planting) get(user, target string) string {
 		body.WriteString(line)
 		// A live stream may skip the last message too.
 		firstSuffices := !strings.Contains(target, "/events") || strings.Contains(target, "live=true") && strings.Contains(line, `"skip"`)
-		if err != nil || strings.HasPrefix(line, "data:") && (firstSuffices || strings.Contains(line, lastWord)) {
+		isLast := firstSuffices || strings.Contains(line, lastWord)
+		if err != nil || strings.HasPrefix(line, "data:") && isLast {
 			return body.String()
 		}
 	}

@@ -53,7 +53,10 @@ func TestWritingIsNotReading(t *testing.T) {
 			members := []object{{"user": "ann", "role": "writer"}}
 			w.request("bob", http.MethodPost, "/v1/conversations", object{"conv": name, "kind": "group", "title": name, "members": members}, nil)
 			w.Backlog = attentioncheck.NewBacklog(w.request, name, "ann", "bob")
-			if err := errors.Join(write(w), w.Check()); err != nil {
+			if err := write(w); err != nil {
+				t.Fatal(err)
+			}
+			if err := w.Check(); err != nil {
 				t.Error(err)
 			}
 		})

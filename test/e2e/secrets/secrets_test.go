@@ -60,7 +60,7 @@ func (s *Setup) connect(token string) map[string]context.Context {
 	header, open := http.Header{"Authorization": {"Bearer " + token}}, make(map[string]context.Context)
 	watch := func(name string, body io.Closer, readAll func()) {
 		ctx, closed := context.WithCancel(context.Background())
-		open[name] = ctx
+		open[name] = ctx //nolint:fatcontext // each context is new, and only reports the end of its stream
 		go func() { readAll(); closed() }()
 		s.t.Cleanup(func() { _ = body.Close(); <-ctx.Done() })
 	}
@@ -81,7 +81,7 @@ func (s *Setup) connect(token string) map[string]context.Context {
 		req, err := http.NewRequestWithContext(s.t.Context(), http.MethodGet, s.Nodes[0].URL()+"/v1/conversations/"+room+"/"+path, nil)
 		s.must(err)
 		req.Header = header
-		resp, err := http.DefaultClient.Do(req) //nolint:bodyclose // watch closes it
+		resp, err := http.DefaultClient.Do(req)
 		s.must(err)
 		if resp.StatusCode != http.StatusOK {
 			s.t.Fatalf("%s: %s", path, resp.Status)

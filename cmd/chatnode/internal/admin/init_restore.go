@@ -292,10 +292,11 @@ func checkSecretsStayPrivate(ctx context.Context, base string, spec *rebuild.Spe
 func isThisMachine(ctx context.Context, host string) bool {
 	own, _ := net.InterfaceAddrs() // without them, only loopback counts
 	isRemote := func(ip net.IP) bool {
-		return !ip.IsLoopback() && !ip.IsUnspecified() && !slices.ContainsFunc(own, func(a net.Addr) bool {
+		isOwn := slices.ContainsFunc(own, func(a net.Addr) bool {
 			network, ok := a.(*net.IPNet)
 			return ok && network.IP.Equal(ip)
 		})
+		return !isOwn && !ip.IsLoopback() && !ip.IsUnspecified()
 	}
 	ips, err := net.DefaultResolver.LookupIP(ctx, "ip", host)
 	return err == nil && !slices.ContainsFunc(ips, isRemote)

@@ -78,8 +78,9 @@ func isInvisible(r rune) bool {
 
 // shapes reports whether the invisible character r affects how its neighbours are drawn. That is never true for a run of them.
 func shapes(before, r, after rune, rightToLeft bool) bool {
+	followsEmoji := isPicture(before) || before == asEmoji
 	switch {
-	case r == joiner && isPicture(after) && (isPicture(before) || before == asEmoji):
+	case r == joiner && followsEmoji && isPicture(after):
 		return true
 	case isInvisible(before):
 		return false
@@ -104,7 +105,8 @@ func shapes(before, r, after rune, rightToLeft bool) bool {
 // isPicture reports whether r can be drawn as an emoji. The range includes emoji that are newer than Go's tables.
 func isPicture(r rune) bool {
 	inEmojiBlocks := 0x1f000 <= r && r <= 0x1faff
-	return inEmojiBlocks || r >= utf8.RuneSelf && unicode.IsSymbol(r) || strings.ContainsRune("‼⁉ℹ〰〽", r)
+	isSymbol := r >= utf8.RuneSelf && unicode.IsSymbol(r)
+	return inEmojiBlocks || isSymbol || strings.ContainsRune("‼⁉ℹ〰〽", r)
 }
 
 // revealJSON applies [reveal] to every string of a JSON value, so that no field of a result can be forgotten.
