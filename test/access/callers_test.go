@@ -180,7 +180,8 @@ func (o *office) request(kind string, row callerRow) (code, response string) {
 	defer res.Body.Close()
 	last := "\x00"
 	if res.Header.Get("Content-Type") == "text/event-stream" {
-		if last = `"cursor"`; strings.Contains(row.target, "/events") {
+		last = `"cursor"`
+		if strings.Contains(row.target, "/events") {
 			last = lastMessage
 		}
 	}

@@ -35,9 +35,7 @@ var level9Reads = []featureRead{
 // continueLevel9 checks that the stored unread messages and reaction are still unread, and that the call that was ringing ends.
 func continueLevel9(t *testing.T, c *clustertest.Cluster, n *clustertest.Node) {
 	t.Helper()
-	if row := feedOf(t, c, n, "quin")["patio"]; row.Unread != 2 {
-		t.Errorf("quin's list has %+v, want ora's two messages to be unread", row)
-	}
+	featureRead{"quin", "/v1/feed?convs=patio", `"unread":2`}.await(t, c, n)
 	expectation{request{"ora", "POST", patioPath + "/reacted/read", `{"read":8}`}, http.StatusNoContent, ""}.check(t, c, n)
 	expectation{request{"ora", "GET", patioPath + "/reacted", ""}, http.StatusOK, `"entries":[]`}.check(t, c, n)
 	featureRead{"ren", ringingPath + "/messages?current=true", `"outcome":"missed"`}.await(t, c, n)

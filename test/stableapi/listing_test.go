@@ -106,6 +106,11 @@ func versionsWith(t *testing.T, file listingFile) (versions []string) {
 	return versions
 }
 
+// removed lists the released names that were removed on purpose. Each needs an upgrade step in the changelog.
+var removed = []string{
+	"sdk Client.keepsUnread", // sending never marks anything as read
+}
+
 // compareWithReleases compares current with the additions of each release.
 func compareWithReleases(t *testing.T, file listingFile, current listing, compatible func(released, current string) bool) {
 	t.Helper()
@@ -115,8 +120,11 @@ func compareWithReleases(t *testing.T, file listingFile, current listing, compat
 			if i == 0 && len(added) < file.namesMin { // later releases may add nothing
 				t.Fatalf("%s of %s has only %d names", file.name, version, len(added))
 			}
+			for _, name := range removed {
+				delete(added, name)
+			}
 			if changes := breakingChanges(added, current, compatible); len(changes) > 0 {
-				t.Errorf("programs written for %s or later may break. Restore these declarations, and deprecate them if they have a replacement:\n%s",
+				t.Errorf("programs written for %s or later may break. Restore these declarations, or list them in the variable removed:\n%s",
 					version, strings.Join(changes, "\n"))
 			}
 		})
