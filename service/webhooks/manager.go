@@ -58,7 +58,7 @@ func invalid(format string, args ...any) error {
 }
 
 func (s Settings) parse() (webhook.Settings, error) {
-	out := webhook.Settings{URL: s.URL, Lanes: cmp.Or(s.Lanes, lanesDefault), MaxBatch: s.MaxBatch}
+	out := webhook.Settings{URL: s.URL, Lanes: s.Lanes, MaxBatch: s.MaxBatch}
 	u, err := url.Parse(s.URL)
 	switch {
 	case err != nil || u.Scheme != "https" && u.Scheme != "http" || u.Hostname() == "" || len(s.URL) > webhook.URLBytesMax:
@@ -133,6 +133,7 @@ func (m Manager) Put(ctx context.Context, name string, s Settings) (secret strin
 	if err := m.check(name); err != nil {
 		return "", err
 	}
+	s.Lanes = cmp.Or(s.Lanes, lanesDefault) // a retry has the stored number, and must get the same seed
 	once, seed := router.Seeded(ctx, m.Secret(), fmt.Sprintf("webhook %q %q %q %d %d", name, s.URL, s.Types, s.Lanes, s.MaxBatch))
 	secret = webhooksig.SecretOf(seed)
 	c := webhook.Put{Name: name, ID: rand.Uint64(), Secret: m.seal(name, secret), Signer: m.signer()}
