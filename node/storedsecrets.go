@@ -16,6 +16,7 @@ const agreementWait = 2 * time.Second
 // startResealing starts the job that keeps stored secrets up to date with the auth secret.
 func (n *Node) startResealing() {
 	job := &reseal.Job{Host: n.leaderJobs(), Secret: n.secrets.Signer, Agreed: n.peersAcceptSecret}
+	job.Rotating = func() bool { return len(n.secrets.KeyIDs()) > 1 }
 	n.resealing.Store(job)
 	n.background("stored secrets", job.Run)
 }

@@ -121,8 +121,8 @@ func TestPrivateConversations(t *testing.T) {
 
 	c.Nodes[1].Kill(t)
 	ann.run(cli.ExitOK, "members: ann, bob\n", "/remove cas\nthree "+canary+"\n/who\n/quit\n", "chat", "--encrypted", "plans")
-	if out := cas.ok("one "+canary, "history", "--encrypted", "plans"); strings.Contains(out, "three") {
-		t.Errorf("a former member reads on:\n%s", out)
+	if out := cas.ok("ann removed cas", "history", "--encrypted", "plans"); strings.Contains(out, canary) {
+		t.Errorf("a former member still reads messages:\n%s", out)
 	}
 	report(ann, on("judge"), canary)
 	changeDevices(ann, bob, on, canary)

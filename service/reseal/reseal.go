@@ -34,6 +34,7 @@ const (
 	// secret later than this one, and because slots move.
 	pauseFirst    = 5 * time.Second
 	pauseMax      = 10 * time.Minute
+	pauseSettled  = time.Hour   // after a scan that had nothing to do, unless a rotation is in progress
 	pauseReported = time.Minute // the maximum while the status names something, which the operator may be correcting
 )
 
@@ -47,6 +48,9 @@ type Job struct {
 	// Agreed reports whether the other nodes accept the signing secret. Otherwise one misconfigured node could make the secrets unreadable
 	// for all others.
 	Agreed func(ctx context.Context) bool
+
+	// Rotating reports whether the node accepts another secret besides its signing secret.
+	Rotating func() bool
 
 	scans map[shard.GroupID]*scan // used only by Run
 
@@ -69,6 +73,7 @@ type scan struct {
 	exhausted bool
 	pending   []fsm.Command // read, but not proposed yet
 	failed    bool
+	proposed  bool
 	log       func(what string) // reports an unreadable secret
 }
 
@@ -128,7 +133,7 @@ func (j *Job) propose(ctx context.Context, g shard.GroupID, s *scan) (failed err
 	for _, c := range s.pending[:n] {
 		failed = cmp.Or(failed, j.Host.ApplyUnlessMoved(ctx, g, c))
 	}
-	s.pending = s.pending[n:]
+	s.pending, s.proposed = s.pending[n:], s.proposed || n > 0
 	return failed
 }
 
@@ -143,8 +148,11 @@ func (j *Job) finish(g shard.GroupID, s *scan) {
 	j.mu.Unlock()
 
 	pause := min(max(2*s.pause, pauseFirst), pauseMax)
-	if s.failed || s.found.Unreadable.Count+s.found.Paused.Count > 0 {
+	switch {
+	case s.failed || s.found.Unreadable.Count+s.found.Paused.Count > 0:
 		pause = min(pause, pauseReported)
+	case !s.proposed && !j.Rotating():
+		pause = pauseSettled
 	}
 	j.scans[g] = &scan{result: result{secret: s.secret}, start: time.Now().Add(pause), pause: pause, log: func(string) {}}
 }

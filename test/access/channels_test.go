@@ -105,7 +105,7 @@ func TestDefaultChannels(t *testing.T) {
 	const password = `"password":"a long enough password"`
 	c.must(t, "ann", "general", creating(`"kind":"channel","title":"General"`))
 	c.must(t, "ann", "team", creating(`"kind":"group"`))
-	c.must(t, "ann", "team", &verb{"POST", verbs["invite"].path, "", "{" + invitation + "}", ""})
+	c.must(t, "ann", "team", &verb{"POST", verbs["invite"].path, "", "{" + invitation + `,"guest":false}`, ""})
 	post("", "/v1/register", `{"user":"veteran",`+password+`}`, http.StatusCreated)
 	post(admin, "/v1/admin/channels/default", `{"conv":"general","default":true}`, http.StatusNotFound)
 	post(admin, "/v1/admin/channels/listed", `{"conv":"general","listed":true}`, http.StatusOK)

@@ -204,7 +204,9 @@ func TestCurrentTextsAreBounded(t *testing.T) {
 	w := newWorkspace(t)
 	const count = 12
 	for range count {
-		_, path := w.post("tom", `{"text":"short"}`)
+		file := newID() // an edit that only adds a caption leaves the entry small, so one page has all messages
+		w.must("tom", "POST", "/v1/files/project", "leaves", "Idempotency-Key", file)
+		_, path := w.post("tom", `{"attachments":[{"name":"tea.txt","file":"`+file+`"}]}`)
 		w.must("tom", "PATCH", path, `{"text":%q}`, strings.Repeat("🍵", chat.TextRunesMax))
 	}
 	var page struct {
@@ -224,6 +226,36 @@ func TestCurrentTextsAreBounded(t *testing.T) {
 	}
 	if len(page.Messages) != count || omitted != 2 {
 		t.Errorf("%d of %d texts are omitted", omitted, len(page.Messages))
+	}
+}
+
+// Edits make short messages as long as possible. A reader gets each in full, on pages within the size limit.
+func TestPagesOfGrownMessagesAreBounded(t *testing.T) {
+	t.Parallel()
+	w := newWorkspace(t)
+	const count = 5
+	long := strings.Repeat("🍵", chat.TextRunesMax)
+	for range count {
+		_, path := w.post("tom", `{"text":"short"}`)
+		w.must("tom", "PATCH", path, `{"text":%q}`, long)
+	}
+	for after, read := 2, 0; read < count; {
+		var page struct {
+			Entries []struct {
+				Seq  int
+				Text string
+			}
+		}
+		w.decode(w.must("tom", "GET", fmt.Sprint(project, "/messages?after=", after), ""), &page)
+		if n := len(page.Entries); n == 0 || n*len(long) > chat.PageBytesMax {
+			t.Fatalf("the page after %d has %d messages", after, n)
+		}
+		for _, e := range page.Entries {
+			if e.Text != long {
+				t.Errorf("message %d has %d bytes, want %d", e.Seq, len(e.Text), len(long))
+			}
+			after, read = e.Seq, read+1
+		}
 	}
 }
 

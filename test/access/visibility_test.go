@@ -71,7 +71,7 @@ func (c *cluster) editedMessage(t *testing.T, state string) {
 	case "expired":
 		do("PATCH", "", `{"retention_ms":3000}`)
 		wait.True(t, "the message has expired", func() bool {
-			return !strings.Contains(c.plainRequest(t, "ann", "GET", teaPath+"/entries", ""), "zebra old")
+			return !strings.Contains(c.plainRequest(t, "ann", "GET", teaPath+"/entries", ""), "zebra file")
 		})
 	}
 }

@@ -85,7 +85,7 @@ const accounts = `
 	op POST admin/changes/enable
 	start = app POST changes {}
 	op PUT admin/webhooks/all {"url":"$site/all","types":["message"],"lanes":2}
-	link = ann POST $room/invitations {"uses":5,"expires":$later}
+	link = ann POST $room/invitations {"uses":5,"expires":$later,"guest":false}
 	- POST invitation {"join":"room/${link.code}"}
 	bob = - POST register {"user":"bob","password":"$password","name":"Bob","join":"room/${link.code}"}
 	sue POST $room/accept {"code":"${link.code}"}
