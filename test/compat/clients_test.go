@@ -30,6 +30,11 @@ var notForToday = []string{
 	"TestNewClustersBeginAtTheNewestLevel",
 	"TestKeptTextIsNoticed",
 
+	// These run a command that now requires --yes. This tree's copies pass it.
+	"TestPreviewsAndSavedMessagesAreErased",
+	"TestRemoveAndReplace",
+	"TestSingleNodePostponesDeletions",
+
 	"TestPythonClientTypes", // only type-checks the released example
 }
 
