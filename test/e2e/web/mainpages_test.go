@@ -154,9 +154,15 @@ func compactLayout(w writer) {
 	const visible = `[...e.querySelectorAll(".msg")].filter((row) => row.getBoundingClientRect().top >= e.getBoundingClientRect().top).length`
 	ann := program(w.t, w.cluster, "ann")
 	defer func() { _ = ann.Close() }()
+	var last chat.Seq
 	for range 12 {
 		w.receives("Tea?")
-		w.must(ann.Send(w.t.Context(), client.Message{Conv: w.conv, Text: "Yes"}))
+		ack, err := ann.Send(w.t.Context(), client.Message{Conv: w.conv, Text: "Yes"})
+		w.must(ack, err)
+		last = ack.Seq
+	}
+	if err := ann.Mark(w.t.Context(), wire.Mark{Conv: w.conv, Read: last}); err != nil { // so that the conversation opens at its end
+		w.t.Fatal(err)
 	}
 	w.resize(window{width: 1366, height: 650})
 	call[bool](w.person, "press", ".meb", "")

@@ -50,6 +50,7 @@ func TestEmailedLinks(t *testing.T) {
 			ann.see("#email")
 			ann.submitCredentials("ann", "correct horse", ".app")
 			operate("user", "admin", "ann")
+			operate("user", "add", "ann", "--adopt") // so that the test can sign her tokens
 			w.resetPassword(ann, other)
 			w.addAddress(other, ann)
 			other.leaveAccount()

@@ -206,23 +206,20 @@ func rightsEndWhileTyping(w writer) {
 	call[bool](w.person, "write", "first", "second")
 	w.sent("second")
 	w.types("unsent")
-	for _, step := range []struct {
-		role               chat.Role
-		told, erase, stays string
-	}{
-		{chat.Reader, "read-only access", "first", "second"},
-		{chat.NoRole, "no longer", "second", ""},
-	} {
-		w.becomes(step.role)
-		call[string](w.person, "says", ".closed", step.told)
-		w.expects(talkBox+"[readonly]", "e.value", "unsent")
-		call[bool](w.person, "menu", step.erase)
-		w.expects(".menu kbd", "text(e)", "F|S|U|C|L|Delete")
-		call[bool](w.person, "press", ".menu button", "Delete for everyone")
-		call[bool](w.person, "press", "dialog .btn.stop", "Delete")
-		w.shot("writing unsent")
-		w.expects(".mine .text", "text(e)", step.stays)
-	}
+	w.becomes(chat.Reader)
+	call[string](w.person, "says", ".closed", "read-only access")
+	w.expects(talkBox+"[readonly]", "e.value", "unsent")
+	call[bool](w.person, "menu", "first")
+	w.expects(".menu kbd", "text(e)", "F|S|U|C|L|Delete")
+	call[bool](w.person, "press", ".menu button", "Delete for everyone")
+	call[bool](w.person, "press", "dialog .btn.stop", "Delete")
+	w.shot("writing unsent")
+	w.expects(".mine .text", "text(e)", "second")
+
+	w.becomes(chat.NoRole)
+	call[string](w.person, "says", ".closed", "no longer")
+	w.expects(talkBox+"[readonly]", "e.value", "unsent")
+	w.expects(".msg .text", "text(e)", "") // a former member can read no message
 }
 
 // boxGrowsByScript: as in browsers without field-sizing.
