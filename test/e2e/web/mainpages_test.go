@@ -11,6 +11,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
+	"github.com/chatnode/chatnode/wire"
 )
 
 // The links to the pages of the main area.
