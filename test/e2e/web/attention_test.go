@@ -151,6 +151,7 @@ func (d *day) furnish() {
 		room.poll = sendAs(d.T, d.bob, client.Message{Conv: room.id, Text: "Which tea?", Poll: &chat.NewPoll{Options: []string{"Green", "Black"}}})
 		sendAs(d.T, d.bob, client.Message{Conv: room.id, Text: "Deploy?", Buttons: []chat.Button{{Label: "Go ahead", Value: "go"}}})
 		room.root = sendAs(d.T, d.tablet, client.Message{Conv: room.id, Text: "My question"})
+		d.must(nil, d.tablet.Mark(d.Context(), wire.Mark{Conv: room.id, Read: room.root})) // the day begins with nothing unread
 	}
 }
 
