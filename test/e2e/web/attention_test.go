@@ -138,6 +138,9 @@ func newDay(t *testing.T, random *rand.Rand) *day {
 	return d
 }
 
+// Bob sends these messages before the day begins. They are unread for a moment, so a page may announce them.
+const pollText, buttonText = "Which tea?", "Deploy?"
+
 // furnish creates the conversations. Ann has written or read everything in them.
 func (d *day) furnish() {
 	ann := []chat.Change{{User: "ann", Role: chat.Admin}}
@@ -148,8 +151,8 @@ func (d *day) furnish() {
 	sendAs(d.T, d.tablet, client.Message{Conv: "lounge", Text: "Worth forwarding"})
 	d.rooms = []*attentionRoom{{id: "tea", kind: chat.Group}, {id: "ops", kind: chat.Channel}, {id: chat.DirectID("ann", "bob"), kind: chat.Direct}}
 	for _, room := range d.rooms {
-		room.poll = sendAs(d.T, d.bob, client.Message{Conv: room.id, Text: "Which tea?", Poll: &chat.NewPoll{Options: []string{"Green", "Black"}}})
-		sendAs(d.T, d.bob, client.Message{Conv: room.id, Text: "Deploy?", Buttons: []chat.Button{{Label: "Go ahead", Value: "go"}}})
+		room.poll = sendAs(d.T, d.bob, client.Message{Conv: room.id, Text: pollText, Poll: &chat.NewPoll{Options: []string{"Green", "Black"}}})
+		sendAs(d.T, d.bob, client.Message{Conv: room.id, Text: buttonText, Buttons: []chat.Button{{Label: "Go ahead", Value: "go"}}})
 		room.root = sendAs(d.T, d.tablet, client.Message{Conv: room.id, Text: "My question"})
 		d.must(nil, d.tablet.Mark(d.Context(), wire.Mark{Conv: room.id, Read: room.root})) // the day begins with nothing unread
 	}
@@ -230,7 +233,8 @@ func (d *day) observe() {
 		for _, name := range slices.Compact(messageName.FindAllString(text, -1)) {
 			d.ledger.Alerted(medium, name)
 		}
-		if !messageName.MatchString(text) {
+		isFurniture := strings.HasSuffix(text, "bob: "+pollText) || strings.HasSuffix(text, "bob: "+buttonText)
+		if !messageName.MatchString(text) && !isFurniture {
 			d.ledger.Alerted(medium, text)
 		}
 	}
