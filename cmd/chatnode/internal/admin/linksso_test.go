@@ -20,7 +20,7 @@ func FuzzLinkFile(f *testing.F) {
 			`used the columns "Username" and "Email", and ignored "Name", "Team"]`,
 		"user,email,SSO ID\nann,a@b,staff:1":    "[{ann staff:1}]",
 		"user,old email,new email\nann,a@b,a@c": "cannot tell which two",
-		"user,email,Disbaled\nann,a@b,yes":      `the column "Disbaled" would have no effect`,
+		"user,email,Dizabled\nann,a@b,yes":      `the column "Dizabled" would have no effect`,
 		"# nobody":                              "lists no accounts",
 	} {
 		if got := fmt.Sprint(parseLinkTargets([]byte(file))); !strings.Contains(got, want) {
