@@ -7,6 +7,7 @@ import (
 	"errors"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/wire"
@@ -17,8 +18,8 @@ const (
 	timelineKeptMin = 1000 // messages that a timeline keeps before new messages displace the oldest ones
 )
 
-// Timeline is a live list of a conversation's messages, with edits, deletions and reactions applied. It omits thread-only replies and
-// entries that are not messages. A Timeline is safe for concurrent use, so the parts of a user interface can share one:
+// Timeline is a live list of a conversation's messages, with edits, deletions and reactions applied. It omits thread-only replies,
+// expired messages and entries that are not messages. A Timeline is safe for concurrent use, so the parts of a user interface can share one:
 //
 //	for {
 //		state := timeline.Snapshot()
@@ -47,8 +48,16 @@ type Timeline struct {
 	loading   bool              // LoadOlder is waiting for a page
 	arrived   []chat.Entry      // the entries that arrived meanwhile, which that page may not reflect
 	uncounted map[chat.Seq]bool // thread-only replies that were already deleted when they arrived
+	retention retention
+	expiry    *time.Timer // updates the timeline when its oldest message expires; nil if none does
 	err       error
 	changed   chan struct{}
+}
+
+// retention is a conversation's retention period as of an entry. 0 keeps messages permanently.
+type retention struct {
+	periodMS int64
+	asOf     chat.Seq
 }
 
 // TimelineMessage is a message in its current state.
@@ -77,6 +86,7 @@ func (c *Client) Timeline(ctx context.Context, conv chat.ConvID) (*Timeline, err
 	}
 	sub, err := t.reload(ctx)
 	if err != nil {
+		t.update(func() { t.err = err }) // stops the timer
 		return nil, err
 	}
 	ctx, t.stop = context.WithCancel(context.WithoutCancel(ctx))
@@ -90,6 +100,7 @@ func (c *Client) Timeline(ctx context.Context, conv chat.ConvID) (*Timeline, err
 	if err != nil {
 		t.stop()
 		sub.Close()
+		t.update(func() { t.err = err })
 		return nil, err
 	}
 	return t, nil
@@ -145,11 +156,35 @@ func (t *Timeline) LoadOlder(ctx context.Context) error {
 
 // update runs a function that changes the timeline, and then notifies the observers.
 func (t *Timeline) update(change func()) {
+	nowMS := t.c.nowMS()
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	change()
+	t.expire(nowMS)
 	close(t.changed)
 	t.changed = make(chan struct{})
+}
+
+// expire removes the expired messages, and plans the next removal unless the timeline has ended. Retention adds no entry to the log.
+func (t *Timeline) expire(nowMS int64) {
+	if t.expiry != nil {
+		t.expiry.Stop()
+		t.expiry = nil
+	}
+	if t.retention.periodMS == 0 {
+		return
+	}
+	remainingMS := func(m *TimelineMessage) int64 { return m.Entry.TimeMS + t.retention.periodMS - nowMS }
+	expired := 0
+	for expired < len(t.messages) && remainingMS(&t.messages[expired]) <= 0 {
+		expired++
+	}
+	if expired > 0 {
+		t.messages, t.hasOlder = slices.Delete(t.messages, 0, expired), false
+	}
+	if len(t.messages) > 0 && t.err == nil {
+		t.expiry = time.AfterFunc(time.Duration(remainingMS(&t.messages[0]))*time.Millisecond, func() { t.update(func() {}) })
+	}
 }
 
 // reload replaces the messages with the latest page, and subscribes to the entries after it.
@@ -158,7 +193,12 @@ func (t *Timeline) reload(ctx context.Context) (*Subscription, error) {
 	if err != nil {
 		return nil, err
 	}
+	info, err := t.c.Info(ctx, t.conv)
+	if err != nil {
+		return nil, err
+	}
 	t.update(func() {
+		t.retention = retention{info.RetentionMS, info.Head}
 		t.messages, t.low, t.hasOlder, t.kept = page.messages, page.low, page.hasOlder, timelineKeptMin
 		t.uncounted = make(map[chat.Seq]bool)
 		t.reloads++
@@ -189,6 +229,9 @@ func (t *Timeline) apply(e *chat.Entry) {
 		t.arrived = append(t.arrived, *e)
 	}
 	t.annotate(e)
+	if ch, _ := ChangesOf(e); ch.RetentionMS != nil && e.Seq > t.retention.asOf {
+		t.retention = retention{*ch.RetentionMS, e.Seq}
+	}
 	switch {
 	case e.Type != chat.Message:
 	case !e.ThreadOnly:
