@@ -12,7 +12,9 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 
+	"github.com/chatnode/chatnode/internal/spelling"
 	"github.com/chatnode/chatnode/internal/textfile"
 )
 
@@ -155,12 +157,19 @@ func (f *Layout) chooseColumns(header []string) (columns [2]int, err error) {
 	return columns, nil
 }
 
-// accessHeading matches the words with which someone would try to limit a user's access. It tolerates the usual misspellings by comparing
-// only a part of each.
-var accessHeading = regexp.MustCompile(`(?i)(^|[^a-z])(is)?(g[ues]{2,3}ts?|gue?[st]{1,2}|ad[mni]{2,3}s?|adm[a-z]*tor|r[ol]{2,3}e?s?|` +
-	`dis{1,2}ab[a-z]*|(de|in)?a[ck]tiv[a-z]*|restri[a-z]*|ac{1,2}es{1,2}|permis[a-z]*|skip[a-z]*|exclu[a-z]*)($|[^a-z])`)
+// accessWords are those with which someone would try to limit a user's access.
+var accessWords = strings.Fields(`guest admin administrator role disabled disable active inactive activated deactivated restricted restriction
+	access permission skip skipped exclude excluded`)
 
-func mayLimitAccess(heading string) bool { return accessHeading.MatchString(heading) }
+// mayLimitAccess reports whether a heading has one of the [accessWords], also misspelled or in the plural.
+func mayLimitAccess(heading string) bool {
+	for word := range strings.FieldsFuncSeq(heading, func(r rune) bool { return !unicode.IsLetter(r) }) {
+		if slices.ContainsFunc(accessWords, func(known string) bool { return spelling.Resembles(word, known) }) {
+			return true
+		}
+	}
+	return false
+}
 
 // typedRows returns the rows of a file that has only the two columns.
 func typedRows(lines []line, swapped bool) (rows []Row) {
