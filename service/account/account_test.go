@@ -292,7 +292,10 @@ func TestNamesOfTokensAreKept(t *testing.T) {
 	if _, err := h.Register(t.Context(), account.Registration{Name: "carl", Password: password}, account.Device{Address: "a"}); chat.CodeOf(err) != chat.Exists {
 		t.Errorf("somebody else registers: %v, want exists", err)
 	}
-	if _, err := h.Add(t.Context(), "carl", password, nil); err != nil {
+	if _, err := h.Add(t.Context(), "carl", password, nil); chat.CodeOf(err) != chat.Exists || !strings.Contains(err.Error(), "user reset carl") {
+		t.Errorf("an operator adds another carl: %v, want exists and the command for the same person", err)
+	}
+	if err := h.Reset(t.Context(), "carl", password); err != nil {
 		t.Errorf("an operator gives him a password: %v", err)
 	}
 	if _, err := h.Login(t.Context(), "carl", password, account.Device{Address: "a"}); err != nil {

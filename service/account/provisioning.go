@@ -35,9 +35,9 @@ func newProvisioning(b backend, access *Access, signIn *SignIn, directory *Direc
 	return &Provisioning{backend: b, access: access, signIn: signIn, directory: directory, mail: mail, passwords: passwords, invitations: newInvitationLimits()}
 }
 
-// Add creates an account on behalf of an operator. If a user already connects under this name with externally issued tokens, Add sets the
-// password for that user. If password is "", the user cannot sign in with a password yet. If admin is nil, the account is an administrator
-// only if no one else has used the cluster yet.
+// Add creates an account on behalf of an operator. It rejects the name of any existing user, because that may be another person. If password
+// is "", the user cannot sign in with a password yet. If admin is nil, the account is an administrator only if no one else has used the
+// cluster yet.
 func (s *Provisioning) Add(ctx context.Context, name, password string, admin *bool) (*user.Account, error) {
 	return s.addByOperator(ctx, name, password, admin, false)
 }
@@ -60,22 +60,15 @@ func (s *Provisioning) addByOperator(ctx context.Context, name, password string,
 		return nil, chat.E("add", chat.Exists, string(u)+" already has an account, and signs in with single sign-on; to add a password, "+
 			"use chatnode user reset", nil).WithReason(chat.ReasonUsernameTaken)
 	}
-	if known.Exists && known.Password == "" && known.Flags == 0 {
-		if err := s.checkNotImported(ctx, u); err != nil {
-			return nil, err
-		}
-		hash, err := s.hashIfSet(ctx, password) // before the user is recorded as the first one
-		if err != nil {
-			return nil, err
-		}
-		flags, err := s.initialFlags(ctx, u, admin, guest)
-		if err != nil {
-			return nil, err
-		}
-		return s.set(ctx, u, hash, flags, flags)
-	}
 	_, seed := router.Seeded(ctx, s.deps.Secret(), fmt.Sprintf("user %q %t %t %t", u, password == "", admin != nil && *admin, guest))
-	return s.add(ctx, u, Registration{Password: password, Request: chat.ClientID(seed[:]), guest: guest}, admin, true, nil)
+	request := chat.ClientID(seed[:])
+	hasOnlyTokensOrLinks := known.Exists && known.Password == "" && known.Flags == 0
+	if hasOnlyTokensOrLinks && known.Request != request {
+		return nil, cmp.Or[error](s.checkNotImported(ctx, u), chat.E("add", chat.Exists, fmt.Sprintf("%s already exists without a password, possibly as a "+
+			"user of your application: if it is the same person, run chatnode user reset %[1]s; otherwise choose another name", u), nil).
+			WithReason(chat.ReasonUsernameTaken))
+	}
+	return s.add(ctx, u, Registration{Password: password, Request: request, guest: guest}, admin, true, nil)
 }
 
 // initialFlags returns the flags of an account that an operator adds. The account counts as the first one even if it is explicitly not an
