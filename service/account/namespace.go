@@ -1,9 +1,9 @@
 package account
 
 import (
-	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"golang.org/x/sync/errgroup"
@@ -70,10 +70,11 @@ func errChosen(op string, code chat.Code, u chat.UserID) error {
 		"if it is the same person, run chatnode user add %[1]s --adopt, and otherwise use another ID, such as app:%[1]s", u), nil)
 }
 
+func signedByApplication(p *auth.Principal) bool { return p.Secret && p.Epoch == 0 && !p.Admin }
+
 // checkOwner rejects an application's token for a name that someone else has chosen.
 func (s *Access) checkOwner(p auth.Principal, v verdict) error {
-	signedByApplication := p.Secret && p.Epoch == 0 && !p.Admin
-	if !signedByApplication || p.Identity != "" || !user.ValidName(p.User) {
+	if !signedByApplication(&p) || p.Identity != "" || !user.ValidName(p.User) {
 		return nil
 	}
 	if v.onlyTokens && p.Roles == 0 && s.namesShared.CompareAndSwap(false, true) {
@@ -151,32 +152,40 @@ func (s *Access) sharesNames(ctx context.Context) (bool, error) {
 	return exists, err
 }
 
-// CheckRecipients rejects a request in which an application gives something to a name that an invited person has chosen. An application
-// whose own users cannot be confused with accounts can only mean the account, and so can the console and the CLI.
+// CheckRecipients rejects a request in which an application, or one of its users, gives something to a name that an invited person has
+// chosen. An application whose own users cannot be confused with accounts can only mean the account, and so can the console and the CLI.
+// It may modify users.
 func (s *Access) CheckRecipients(who *auth.Principal, users []chat.UserID) error {
-	isApplication := who.IsApp() && who.Epoch == 0 && who.User != cliUser
-	if !isApplication || s.deps.Store.Level() < fsm.Level4 {
+	isApplication := signedByApplication(who) || who.IsApp() && who.Epoch == 0
+	if !isApplication || who.User == cliUser || s.deps.Store.Level() < fsm.Level4 {
 		return nil
+	}
+	if users = slices.DeleteFunc(users, s.cannotBeChosen); len(users) == 0 {
+		return nil
+	}
+	if shared, err := s.sharesNames(context.Background()); err != nil || !shared {
+		return err
 	}
 	lookups, ctx := errgroup.WithContext(context.Background())
 	lookups.SetLimit(lookupsInFlight)
 	for _, u := range users {
-		if !user.ValidName(u) {
-			continue
-		}
-		if shared, err := s.sharesNames(ctx); err != nil || !shared {
-			return cmp.Or(lookups.Wait(), err)
-		}
 		lookups.Go(func() error { return s.checkRecipient(ctx, u) })
 	}
 	return lookups.Wait()
 }
 
-func (s *Access) checkRecipient(ctx context.Context, u chat.UserID) error {
-	id, at := user.SessionID{User: u, Device: chosenVerdict}, s.deps.Now()
-	if v, _ := s.cached(id); v.confirmed {
-		return nil
+// cannotBeChosen needs no read, so that further direct messages to a user cost little.
+func (s *Access) cannotBeChosen(u chat.UserID) bool {
+	if !user.ValidName(u) {
+		return true
 	}
+	v, _ := s.cached(user.SessionID{User: u, Device: chosenVerdict})
+	return v.confirmed
+}
+
+func (s *Access) checkRecipient(ctx context.Context, u chat.UserID) error {
+	u = chat.UserID(strings.Clone(string(u))) // the cache outlives the frame
+	id, at := user.SessionID{User: u, Device: chosenVerdict}, s.deps.Now()
 	reading, cancel := context.WithTimeout(ctx, s.deps.RoundTrip.Timeout(liveWait))
 	defer cancel()
 	known, err := ask(reading, s.backend, user.AccountQuery{User: u, Level: wire.Stale})

@@ -82,6 +82,9 @@ func TestRegisteredNameGetsNothingOfTheApplicationsUser(t *testing.T) {
 	const addDana = `{"changes":[{"user":"dana","role":"writer"}]}`
 	w.expect(403, "--adopt", appUser, "POST", "/v1/conversations/order/members", addDana)
 	w.expect(403, "--adopt", appUser, "POST", "/v1/conversations", `{"kind":"direct","to":"dana"}`)
+	w.expect(403, "--adopt", "carl", "POST", "/v1/conversations/order/members", addDana)
+	w.expect(403, "--adopt", "carl", "POST", "/v1/conversations", order, "refund")
+	w.expect(403, "--adopt", "carl", "POST", "/v1/conversations/d~carl~dana/messages", `{"text":"Your address?"}`)
 	w.expect(404, "", invited, "GET", "/v1/conversations/order/entries", "")
 
 	w.expect(403, "", invited, "POST", "/v1/admin/users", `{"user":"dana","adopt":true}`)
