@@ -2,13 +2,16 @@ package admin
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 	"sync"
 	"time"
 
 	"github.com/chatnode/chatnode/auth"
+	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/shard"
 )
@@ -89,17 +92,19 @@ func listFindings(f shard.Findings) string {
 	return list
 }
 
-// withdrawnCheck is the interval at which a long request, such as an export or a backup, checks that its token's secret is still accepted.
-const withdrawnCheck = time.Second
+// recheckEvery is the interval at which a long request, such as an export or a backup, checks that its token is still accepted.
+const recheckEvery = time.Second
 
-// untilWithdrawn returns a context that is canceled when the auth secret that signed the caller's token is withdrawn.
-func (a *admin) untilWithdrawn(ctx context.Context, p auth.Principal) (_ context.Context, stop func()) {
-	ctx, cancel := context.WithCancelCause(ctx)
+// untilRevoked returns a context that is canceled when the auth secret that signed the caller's token is withdrawn. A read also ends with
+// the caller's account or session. A change does not, because it may have revoked them itself.
+func (a *admin) untilRevoked(r *http.Request, p auth.Principal) (_ context.Context, stop func()) {
+	ctx, cancel := context.WithCancelCause(r.Context())
+	isRead := r.Method == http.MethodGet
 	var watching sync.WaitGroup
 	watching.Go(func() {
-		for mono.Sleep(ctx, withdrawnCheck) {
-			if a.Verifier.Withdrawn(p) {
-				cancel(auth.ErrWithdrawn)
+		for mono.Sleep(ctx, recheckEvery) {
+			if _, err := a.Verifier.Recheck(p); errors.Is(err, auth.ErrWithdrawn) || isRead && chat.CodeOf(err) == chat.Unauthenticated {
+				cancel(err)
 			}
 		}
 	})

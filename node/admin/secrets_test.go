@@ -1,9 +1,15 @@
 package admin
 
 import (
+	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
+	"github.com/chatnode/chatnode/auth"
+	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/node/frontends"
 )
 
@@ -29,5 +35,33 @@ func TestSecretsAreCompared(t *testing.T) {
 		if r.Health != tt.health || !strings.HasSuffix(said, tt.said) || (said == "") != (tt.said == "") {
 			t.Errorf("%s: %s, %q, want %s, %q", tt.name, r.Health, said, tt.health, tt.said)
 		}
+	}
+}
+
+// An administrator's account is disabled, or cannot be checked, during a long request.
+func TestLongReadEndsWithItsAccount(t *testing.T) {
+	for _, tt := range []struct {
+		method  string
+		account chat.Code
+		ends    bool
+	}{
+		{http.MethodGet, chat.Unauthenticated, true},
+		{http.MethodGet, chat.Unavailable, false},
+		{http.MethodPost, chat.Unauthenticated, false},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			scheme, err := auth.NewHS256([]byte("0123456789abcdefghijklmnopqrstuv"), "")
+			if err != nil {
+				t.Fatal(err)
+			}
+			a := admin{Deps{Verifier: auth.NewVerifier(scheme, time.Now, nil)}}
+			a.Verifier.Live = func(auth.Principal) error { return chat.E("authenticate", tt.account, "no", nil) }
+			ctx, stop := a.untilRevoked(httptest.NewRequestWithContext(t.Context(), tt.method, "/", nil), auth.Principal{User: "ann", Admin: true})
+			defer stop()
+			synctest.Sleep(2 * recheckEvery)
+			if ended := ctx.Err() != nil; ended != tt.ends {
+				t.Errorf("%+v: the request has ended: %v", tt, ended)
+			}
+		})
 	}
 }
