@@ -67,7 +67,7 @@ func (m *Machine) report(c *Report) (fsm.Result, error) {
 	}
 	res, err = m.append(&AppendView{
 		Conv: []byte(c.Conv), Sender: []byte(c.Reporter), Device: []byte(reportDevice), ClientID: c.ClientID,
-		ContentType: []byte(chat.ReportContentType), Text: []byte(c.Text),
+		ContentType: []byte(chat.ReportContentType), Text: []byte(c.Text), KeepUnread: m.tx.Level >= fsm.Level10,
 	})
 	if err != nil || res.Refused() {
 		return res, err

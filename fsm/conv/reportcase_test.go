@@ -7,6 +7,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/fsm/fsmtest"
 )
 
 func TestOnlyOneModeratorHoldsACase(t *testing.T) {
@@ -42,4 +43,19 @@ func TestOnlyOneModeratorHoldsACase(t *testing.T) {
 	s.ok(last(conv.RecordResolution))
 	s.want(chat.Conflict, failing(conv.ClaimCase))
 	s.equal("the moderator", resolution().By, "dee")
+}
+
+// A moderator files a report while another one is waiting for them.
+func TestReportingIsNotReading(t *testing.T) {
+	s := newScene(t, fsm.Level10)
+	report := chat.Report{Conv: s.in, Seq: s.say("bob", 0), Sender: "bob", Text: "hello"}
+	file := func(by chat.UserID) {
+		s.ok(conv.Report{Conv: "reports", Reporter: by, ClientID: s.id(), Text: report.Encode()})
+	}
+	file("cy")
+	appoint := fsmtest.Change("reports", "app", s.id(), chat.Owner, "mod")
+	s.ok(conv.WithRights{Conv: "reports", Rights: conv.Rights{App: true}, Command: fsm.Encode(nil, appoint)})
+	file("abe")
+	file("mod")
+	s.equal("unread reports", s.row("mod").Unread, 1)
 }

@@ -54,7 +54,7 @@ func (m *Machine) readOwn(h *hot, v *AppendView) error {
 func (v *AppendView) scheduled() bool { return string(v.Device) == string(chat.ScheduledDevice) }
 
 // keepsUnread reports whether a message leaves everything unread that its sender has not read, in threads too. It is false only for
-// the commands of release 0.9.0 and earlier, and below feature level 9.
+// the commands of release 0.9.0 and earlier, below feature level 9, and for reports below level 10.
 func (m *Machine) keepsUnread(v *AppendView) bool {
 	return v.KeepUnread || m.tx.Level >= fsm.Level9 && v.scheduled()
 }

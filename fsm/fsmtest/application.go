@@ -173,6 +173,7 @@ func (m *Model) report(ms int64, salt chat.Salt, c conv.Report, got fsm.Result) 
 		return refuse(chat.NotFound)
 	}
 	message := conv.Append{Conv: c.Conv, Sender: c.Reporter, Device: "any", ClientID: c.ClientID, ContentType: chat.ReportContentType, Text: c.Text}
+	message.KeepUnread = m.level >= fsm.Level10
 	m.as(c.Conv, conv.Rights{App: true}, chat.AppDevice, func() { res = m.append(ms, salt, message, got) })
 	return res
 }
