@@ -133,3 +133,19 @@ func TestGoldenCommands(t *testing.T) {
 		}
 	}
 }
+
+func TestGoldenCommandsWithSigner(t *testing.T) {
+	for want, c := range map[string]fsm.Command{
+		"9234100a01611007180122017a2a016f320167":             webhook.Reseal{Name: "a", ID: 7, Revision: 1, Secret: "z", OldSecret: "o", Signer: "g"},
+		"9a34160a016112090a01751004180220031807220173320167": webhook.Put{Name: "a", Settings: settings, ID: 7, Secret: "s", Signer: "g"},
+		"a234060a01611a0167":                                 webhook.Resume{Name: "a", Signer: "g"},
+	} {
+		b := fsm.Encode(nil, c)
+		if got := hex.EncodeToString(b); got != want {
+			t.Errorf("%T is encoded as %s, want %s", c, got, want)
+		}
+		if fsm.CheckCommand(fsm.Level10, b, webhook.Check) != nil || fsm.CheckCommand(fsm.Level9, b, webhook.Check) == nil {
+			t.Errorf("%T must be valid from feature level 10", c)
+		}
+	}
+}
