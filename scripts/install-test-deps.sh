@@ -46,9 +46,6 @@ if [[ ${1:-} == extended ]]; then
 	need qemu-system-x86_64 qemu-system-x86
 	need debootstrap debootstrap
 fi
-# The releases' own tests of their Python example use Debian's interpreter and packages.
-/usr/bin/python3 -c 'import websockets' 2>/dev/null || missing+=(python3-websockets)
-/usr/bin/python3 -c 'import mypy' 2>/dev/null || missing+=(python3-mypy)
 [[ -x /usr/sbin/nginx ]] || need nginx nginx-light
 
 failed=0

@@ -65,8 +65,12 @@ func fillQuiet(t *testing.T, c *clustertest.Cluster, level fsm.Level) {
 // enable the feature, and the older nodes must keep running.
 func refusesNews(t *testing.T, c *clustertest.Cluster, n *clustertest.Node, level fsm.Level) {
 	t.Helper()
+	if level >= fsm.Level9 {
+		return // no request needs level 10
+	}
+	expectation{request{operator, "GET", "/v1/admin/users?filter=unlinked", ""}, http.StatusBadRequest, "level 9"}.check(t, c, n)
 	if level >= fsm.Level8 {
-		return // level 9 has no features yet
+		return
 	}
 	poll := request{today, "POST", "/v1/conversations/tea/messages", `{"text":"Which tea?","poll":{"options":["Green","Black"]}}`}
 	expectation{poll, http.StatusBadRequest, "level 8"}.check(t, c, n)
