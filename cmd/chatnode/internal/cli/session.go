@@ -136,7 +136,8 @@ func (a *App) withSessions(ctx context.Context, use func(all Sessions, save func
 // has already made the change.
 func (a *App) SaveSession(base string, s client.Grant) error {
 	return a.withSessions(context.Background(), func(all Sessions, save func() error) error {
-		delete(all, all.key(base))
+		delete(all, base)
+		delete(all, all.key(base)) // which would otherwise take its place
 		if s.User != "" {
 			all[base] = s
 		}
