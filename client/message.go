@@ -56,7 +56,7 @@ type Message struct {
 	// conversations.
 	Poll *chat.NewPoll
 
-	// KeepUnread has no effect, because sending never marks anything as read. Nodes of release 0.9.0 need it for that.
+	// KeepUnread is ignored, because sending marks nothing as read. Without it, a node of release 0.9.0 does.
 	KeepUnread bool
 
 	// ID is the idempotency key. Messages with the same ID are stored only once, even if different processes

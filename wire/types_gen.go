@@ -456,7 +456,7 @@ type SendRequest struct {
 	Click       string        // The value of a button of the message target. The text must be its label. Requires the feature buttons.
 	Inline      bool          // Set to true to show a click in the conversation too, as an ordinary reply. Requires the feature inline_clicks.
 	Poll        *chat.NewPoll // Makes the message a poll. Requires the feature polls.
-	KeepUnread  bool          // Has no effect, because sending never marks anything as read. Nodes of release 0.9.0 need it for that.
+	KeepUnread  bool          // Ignored, because sending marks nothing as read. Without it, a node of release 0.9.0 does.
 }
 
 // Type implements [Request].
@@ -797,7 +797,7 @@ type SearchRequest struct {
 	Text      string
 	Mentioned bool   // Set to true, instead of text, to list the messages that mention the user.
 	Prefix    bool   // Set to true to match unquoted words as prefixes. Ignored unless the server has the prefix feature.
-	Operators bool   // Has no effect, because operators are always enabled. Nodes of release 0.9.0 need it for that.
+	Operators bool   // Ignored, because operators are always enabled. A node of release 0.9.0 recognizes them only if it is true.
 	Languages string // The languages whose word forms match, such as de,en. Ignored unless the server has the search_operators feature.
 	Public    bool   // Set to true to also search the listed channels that the user has not joined. Requires the search_public feature.
 	Zone      string // The time zone of the dates in text: a name such as Europe/Berlin, or an offset such as +02:00.

@@ -52,8 +52,8 @@ type WebhookFailure struct {
 }
 
 // PutWebhook creates a cluster webhook that receives the entries committed from now on, and returns its signing secret. If the webhook
-// exists, PutWebhook changes its settings and returns "". It then keeps Types if that is nil, and Lanes if that is 0. If the response with
-// the secret was lost, call [Client.RotateWebhookSecret].
+// exists, PutWebhook changes its settings and returns "". It then keeps Types if that is nil, and Lanes if that is 0, but always replaces
+// MaxBatch. If the response with the secret was lost, call [Client.RotateWebhookSecret].
 func (c *Client) PutWebhook(ctx context.Context, name string, s WebhookSettings) (secret string, err error) {
 	var response struct{ Secret string }
 	body := map[string]any{"url": s.URL, "max_batch": s.MaxBatch}

@@ -1356,7 +1356,7 @@ final class NewMessage {
   /// Set to true to show a click in the conversation too, as an ordinary reply. Requires the feature inline_clicks.
   final bool? inline;
 
-  /// Has no effect, because sending never marks anything as read. Nodes of release 0.9.0 need it for that.
+  /// Ignored, because sending marks nothing as read. Without it, a node of release 0.9.0 does.
   final bool? keepUnread;
 
   final List<String>? mentions;

@@ -179,8 +179,7 @@ func (a *app) runBackup(cmd *cobra.Command, f *backupFlags, args []string) error
 		return err
 	}
 	if len(f.recipients) == 0 {
-		a.noteBackup("warning: without --recipient, a backup is not encrypted; anyone who can read it gets the messages, and the " +
-			"authenticator and webhook secrets that work against the running cluster")
+		a.noteBackup("warning: without --recipient, a backup is not encrypted; anyone who can read it gets the messages and the password hashes")
 	}
 	repo.UseClock(c.Node.Now)
 	src := newBackupSource(c, f.every)

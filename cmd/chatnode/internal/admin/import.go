@@ -150,8 +150,8 @@ func (a *app) importExport(ctx context.Context, format exportFormat, name string
 		err = a.writeLinks(ctx, f.Client, links, report.Users)
 	}
 	if n := report.RecoverableFiles(); n > 0 && !f.skipMissing && !f.DryRun {
-		err = errors.Join(err, fmt.Errorf("%d of the attachments were omitted for a reason that you can remove (see the summary): "+
-			"do so and run the command again, or pass --skip-missing-files to accept their loss", n))
+		err = errors.Join(err, fmt.Errorf("%d of the attachments were not imported (see the summary): "+
+			"fix the cause and run the command again, or pass --skip-missing-files to accept their loss", n))
 	}
 	return errors.Join(err, importFailures(report))
 }

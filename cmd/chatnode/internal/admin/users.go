@@ -62,8 +62,8 @@ func (a *app) userAddCommand() *cobra.Command {
 		Long: `Create an account and print a generated password, which the user should change.
 Use --password-file to set the password yourself, or --link to let the user
 choose it. Without --admin, the user becomes an administrator only if the cluster
-has no other account and no conversation. If USER has so far authenticated only
-with tokens, the command adds a password to that existing user.
+has no other account and no conversation. To give a password or a new link to an
+existing user, run "chatnode user reset".
 
 With --bot, print an API key instead. The bot sends the key as its bearer token.
 Each run of the command creates an additional key.`,
@@ -349,8 +349,8 @@ message only the members of those conversations.
 
 A member who becomes a guest stays in their conversations, including the public
 channels that they have joined. Remove them from those that they must not read.
-Their invite links and incoming webhooks are revoked. A user who has never
-signed in is removed from the default channels.`,
+Their invite links and incoming webhooks are revoked. They leave the channels
+that they got only by default.`,
 		Example: `  chatnode user guest bob
   chatnode user guest bob --off`,
 		Args: cobra.ExactArgs(1),
@@ -394,10 +394,9 @@ func (a *app) userSessionsCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "sessions USER",
 		Short: "List or revoke a user's sessions, API keys and subscriptions",
-		Long: `List or revoke a user's sessions, or a bot's API keys.
-
-If the user has push subscriptions or webhooks, a second table lists them. One
-that is not active receives nothing until its owner registers it again.`,
+		Long: `List or revoke a user's sessions, or a bot's API keys. If the user has push
+subscriptions or webhooks, a second table lists them. One that is not active
+receives nothing until its owner registers it again.`,
 		Example: `  chatnode user sessions bob
   chatnode user sessions bob --revoke DEVICE`,
 		Args: cobra.ExactArgs(1),

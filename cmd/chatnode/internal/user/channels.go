@@ -92,6 +92,7 @@ func (a *app) leaveCommand() *cobra.Command {
 	return a.conversationCommand(&cobra.Command{
 		Use:     "leave CONVERSATION",
 		Short:   "Leave a group conversation or channel",
+		Long:    "Leave a conversation. Unless it is a public channel, you can then no longer read\nany of its messages.",
 		Example: "  chatnode conversation leave general",
 		Args:    cobra.ExactArgs(1),
 	}, func(ctx context.Context, c *client.Client, conv chat.ConvID, _ []string) error {

@@ -78,14 +78,14 @@ export const texts: object = {
   "block": "Blockieren",
   "blockUser": "{name} blockieren",
   "blockTitle": "{name} blockieren?",
-  "blockExplanation": "Diese Person kann dir nicht mehr schreiben und dich nicht zu Gruppen hinzufügen. In gemeinsamen Gruppen " +
+  "blockExplanation": "Diese Person kann dir nicht mehr schreiben und dich nicht zu Gruppen hinzufügen. In Gruppen mit weiteren Personen " +
     "seht ihr eure Nachrichten weiterhin, aber ihre Erwähnungen benachrichtigen dich nicht.",
   "blockedUser": "Du hast {name} blockiert.",
   "unblock": "Blockierung aufheben",
   "unblockUser": "Blockierung von {name} aufheben",
   "leave": "Verlassen",
   "leaveTitle": "„{title}“ verlassen?",
-  "leaveWarning": "Du erhältst keine neuen Nachrichten mehr. Um zurückzukehren, musst du wieder hinzugefügt werden.",
+  "leaveWarning": "Du verlierst den Zugriff auf diese Unterhaltung, auch auf frühere Nachrichten. Um zurückzukehren, musst du wieder hinzugefügt werden.",
   "leavePublicWarning": "Du kannst diesem Kanal jederzeit wieder beitreten.",
   "system.added": "{name} hat {names} hinzugefügt",
   "system.addedMany": {
