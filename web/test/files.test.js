@@ -7,11 +7,11 @@ import { describeFiles } from "../static/js/attachments/describe.js";
 import { formatSize } from "../static/js/lib/file-size.js";
 import { mosaic } from "../static/sdk/media/mosaic.js";
 import { inlinePath } from "../static/sdk/media/paths.js";
-import { stripLocation } from "../static/sdk/media/strip-location.js";
+import { scrubLocation } from "../static/sdk/media/strip-location.js";
 import { decode, encode } from "../static/sdk/media/thumbhash.js";
 
 const bytes = (text) => Buffer.from(text, "latin1");
-const cleaned = async (text) => Buffer.from(await (await stripLocation(new Blob([bytes(text)]))).arrayBuffer()).toString("latin1");
+const cleaned = async (text) => Buffer.from(await (await scrubLocation(new Blob([bytes(text)]))).blob.arrayBuffer()).toString("latin1");
 const u32 = (n) => String.fromCharCode(n >> 24, (n >> 16) & 255, (n >> 8) & 255, n & 255);
 const box = (kind, content) => u32(8 + content.length) + kind + content;
 
@@ -54,6 +54,10 @@ test("a file that is cut short or damaged anywhere keeps its length", async () =
       for (const damaged of [file.slice(0, at), `${file.slice(0, at)}\xff${file.slice(at + 1)}`]) assert.equal((await cleaned(damaged)).length, damaged.length);
     }
   }
+});
+
+test("a crafted photo with too many directories may keep its location", async () => {
+  assert.ok((await scrubLocation(new Blob([bytes(`\xff\xd8\xff${"II*\0\x08\0\0\0".repeat(16 << 10)}`)]))).mayRemain);
 });
 
 test("a ThumbHash keeps shape and colours", () => {

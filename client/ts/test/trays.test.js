@@ -10,7 +10,8 @@ import { deleteUserData } from "../dist/state/unsent-files.js";
 import { group, offline, shows, started, WatchedStorage } from "./stores.js";
 
 const testdata = (name) => readFileSync(new URL(`../../testdata/${name}`, import.meta.url));
-const vectors = JSON.parse(testdata("location.json").toString());
+const allVectors = JSON.parse(testdata("location.json").toString());
+const vectors = allVectors.filter(({ outcome }) => outcome !== "may remain");
 const photo = vectors.find(({ file, sha256 }) => file.endsWith(".jpg") && createHash("sha256").update(testdata(`location/${file}`)).digest("hex") !== sha256);
 const photoFile = () => new File([testdata(`location/${photo.file}`)], "garden.jpg", { type: "image/jpeg" });
 
@@ -58,6 +59,33 @@ test("locations are removed where no Blob can be created from bytes", async (t) 
   trayOf(chat, conv).send({ conv, text: "" });
   const attachments = (await received(t, owner, conv, Math.ceil(files.length / 10))).flatMap((message) => message.attachments);
   assert.deepEqual(attachments.map(({ sha256, width }) => [sha256, width]), vectors.map(({ sha256 }) => [sha256, 3]));
+});
+
+test("a file whose location may remain is sent only if that is allowed, and its message keeps its text", async (t) => {
+  const { owner, user, conv } = await group(t);
+  const chat = started(t, user);
+  const track = allVectors.find(({ file }) => file === "gps-track.mp4");
+  const files = [new File([testdata(`location/${track.file}`)], "ride.mp4", { type: "video/mp4" })];
+  await assert.rejects(chat.send({ conv, text: "plain", files }), { reason: "file_location", message: /^ride\.mp4 .*Files\.upload/ });
+
+  const tray = trayOf(chat, conv);
+  tray.add(files);
+  tray.send({ conv, text: "Our ride" }); // before the file has been examined
+  const failed = ({ pending }) => pending.find(({ text, state }) => text === "Our ride" && state === "failed");
+  const { id } = failed(await shows(t, timelineOf(chat, conv), failed));
+  chat.retry(id);
+  const again = await shows(t, timelineOf(chat, conv), (state) => failed(state) && failed(state).id !== id);
+  assert.equal(draftOf(chat, conv).text, "");
+  chat.discard(failed(again).id);
+  await shows(t, { subscribe: (listener) => draftOf(chat, conv).listen(listener), getSnapshot: () => draftOf(chat, conv).text }, (text) => text === "Our ride");
+
+  tray.add(files);
+  const [upload] = await inTray(t, tray, ([first]) => first?.state === "refused");
+  assert.deepEqual([upload.error.reason, upload.sent, tray.attachments], ["file_location", 0, []]);
+  upload.allowLocation();
+  tray.send({ conv, text: "allowed" });
+  const [{ text, attachments }] = await received(t, owner, conv, 1);
+  assert.deepEqual([text, attachments[0].sha256], ["allowed", track.sha256]);
 });
 
 test("a background message with a refused file delays nothing, and keeps its text through a restart", async (t) => {

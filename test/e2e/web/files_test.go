@@ -73,7 +73,7 @@ func TestFiles(t *testing.T) {
 	}{
 		{"photos", exchange.photos}, {"over a reload and a dead node", exchange.overAReload}, {"voice", exchange.voice},
 		{"viewer and gallery", exchange.viewer}, {"thread", exchange.thread}, {"pictures of people", exchange.pictures},
-		{"second thoughts", exchange.secondThoughts}, {"a first message", exchange.firstMessage},
+		{"second thoughts", exchange.secondThoughts}, {"a location that remains", exchange.location}, {"a first message", exchange.firstMessage},
 		{"pages do not run", exchange.harmless}, {"failover", exchange.failover}, {"removal and sign-out", exchange.removal},
 	} {
 		if !t.Run(step.name, func(t *testing.T) { step.run(exchange{t, c, s.owner, within(t, s.ann), within(t, s.bob)}) }) {
@@ -307,6 +307,31 @@ func (s exchange) secondThoughts() {
 	call[bool](s.bob, "pressLabel", "Remove large.pdf") // it has stayed behind
 	call[bool](s.bob, "keeps", 0, 0)
 	call[bool](s.bob, "unstall")
+}
+
+// location attaches a video with a GPS track. Bob is asked about it in the tray, and also if he has already sent the message.
+func (s exchange) location() {
+	const name = "GX010042 the long ride from our front door to the tea garden and back again.mp4"
+	answer := func(shot, button string) {
+		call[string](s.bob, "says", "dialog", "Send with location?")
+		accessible(s.bob)
+		s.bob.shot(shot)
+		call[bool](s.bob, "press", "dialog button", button)
+		call[bool](s.bob, "gone", "dialog")
+	}
+	call[bool](s.bob, "paste", []string{name})
+	answer("location in the tray", "Cancel")
+	call[string](s.bob, "says", ".piece.wrong", "Can't remove its location.")
+	call[string](s.bob, "holds", "not this one")
+	s.bob.shot("location declined")
+	call[bool](s.bob, "pressLabel", "Remove "+name)
+
+	call[bool](s.bob, "sendUnexamined", "our ride", []string{name})
+	answer("location in a message", "Send anyway")
+	call[string](s.ann, "says", ".msg[data-seq]", "our ride")
+	if b := s.bytesOf(s.sent("our ride")[0]); !bytes.Contains(b, []byte("gpmd")) {
+		s.Errorf("the video has lost its track: %q", b)
+	}
 }
 
 // firstMessage begins a direct conversation with a photo and no text, after the cookie was lost, and forwards that.

@@ -11,6 +11,7 @@ import type { Uploads } from "./uploads.js";
 
 const trustedFor = 3_600_000; // ms after which the server is asked whether it still has an upload
 const sealedGrowth = 1.064; // encryption pads a file by up to 1/16
+const refusals: (string | undefined)[] = ["file_too_large", "file_unreadable", "file_location"]; // reasons that a retry does not change
 const previewToCome = 1; // stands for the size of a thumbnail that does not exist yet
 
 /** The stored form of a {@link FileUpload}. */
@@ -26,6 +27,8 @@ export interface UploadRecord {
   cluster?: string;
   /** Whether a photo keeps its size and format. */
   original?: boolean;
+  /** Whether the file is sent even if its location cannot be removed. */
+  locationAllowed?: boolean;
   /** With the same seed, a file is encrypted to the same bytes, so that its upload can resume. */
   seed?: string;
 }
@@ -41,7 +44,7 @@ const problem = (reason: string, message: string) => errorOf({ code: "invalid", 
 /** One file of a tray or of an unsent message. It is prepared at once, and uploaded while the client is connected. */
 export class FileUpload {
   state: UploadState = "preparing";
-  /** Why the upload has stopped. The SDK adds the reasons `file_unreadable`, `file_missing` and `file_different`. */
+  /** Why the upload has stopped. The SDK adds the reasons `file_unreadable`, `file_location`, `file_missing` and `file_different`. */
   error: ChatError | undefined;
   /** The number of bytes that have been uploaded. */
   sent = 0;
@@ -102,7 +105,7 @@ export class FileUpload {
       if (signal.aborted) return;
       const error = asChatError(cause, "unavailable", "cannot upload the file");
       if (error.code === "conflict" && !over) return this.start(true); // the photo was encoded differently this time
-      this.#set(error.reason === "file_too_large" || error.reason === "file_unreadable" ? "refused" : "failed", error);
+      this.#set(refusals.includes(error.reason) ? "refused" : "failed", error);
     });
   }
 
@@ -112,6 +115,12 @@ export class FileUpload {
       return this.#set("missing", problem("file_different", `the file is not ${this.record.name}: select the original file`));
     }
     this.source = source;
+    this.start();
+  }
+
+  /** Uploads a file that was refused with the reason `file_location`. Ask the user first, because its readers may learn where it was recorded. */
+  allowLocation(): void {
+    this.record = { ...this.record, locationAllowed: true };
     this.start();
   }
 
@@ -191,8 +200,9 @@ export class FileUpload {
 
   /** Every file leaves the device here. Its location is removed only now, because loading the code for that needs a connection too. */
   async #send(file: Blob, preview: Blob | undefined, transfer: UploadOptions): Promise<Partial<SealedAttachment>> {
-    const [blob, [files, id]] = await Promise.all([withoutLocation(file), this.#destination()]);
-    const options = { ...transfer, file: id, preview: preview && (await withoutLocation(preview)) };
+    const clean = (blob: Blob) => withoutLocation(blob, cleanName(this.record.name), !!this.record.locationAllowed);
+    const [blob, [files, id]] = await Promise.all([clean(file), this.#destination()]);
+    const options = { ...transfer, file: id, preview: preview && (await clean(preview)) };
     if (options.signal?.aborted) return {};
     if (!isPrivate(this.conv)) {
       const uploaded = await files.upload(this.conv, blob, options);

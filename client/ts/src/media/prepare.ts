@@ -25,10 +25,13 @@ async function loadDrawing(): Promise<typeof import("./draw.js") | undefined> {
   return globalThis.document && withTimeout(import("./draw.js"), loadWithin, "loading").catch(() => undefined);
 }
 
-/** Removes the location of a photo or video, which keeps its size. It rejects if its code cannot be loaded, so that the file is not sent. */
-export async function withoutLocation(file: Blob): Promise<Blob> {
-  const { stripLocation } = await withTimeout(import("./strip-location.js"), loadWithin, "loading");
-  return inTurn(() => stripLocation(file));
+/**
+ * Removes the location of a photo or video, which keeps its size. So that the file is not sent, it rejects if its code cannot be loaded, or if
+ * a location may remain and is not `allowed`.
+ */
+export async function withoutLocation(file: Blob, name: string, allowed: boolean): Promise<Blob> {
+  const { checkedCopy } = await withTimeout(import("./strip-location.js"), loadWithin, "loading");
+  return inTurn(() => checkedCopy(file, name, allowed));
 }
 
 /** Loads the code that transfers files. */

@@ -130,7 +130,7 @@ function Upload({ upload }: { upload: FileUpload }): ReactElement {
   const text = error ? format.error(error) : state === "done" ? "" : format.text(state === "waiting" ? "connecting" : "uploading");
   const picture = kindOf(attachment) === "photo" && <View style={styles.thumbnail}><Photo conv={conv} attachment={attachment} source={source} /></View>;
   return (
-    <Strip picture={picture} title={name} text={text} close={format.text("removeFile", { name })} onClose={() => upload.remove()}>
+    <Strip picture={picture} title={name} text={text} whole close={format.text("removeFile", { name })} onClose={() => upload.remove()}>
       {state === "failed" && <TextButton label={format.text("retry")} onPress={() => upload.start()} />}
     </Strip>
   );
@@ -140,19 +140,21 @@ interface StripProps {
   picture?: ReactNode;
   title: string;
   text: string;
+  /** Whether the text is never cut off. */
+  whole?: boolean;
   /** The label of the button that removes it. */
   close: string;
   onClose(this: void): void;
   children?: ReactNode;
 }
 
-function Strip({ picture, title, text, close, onClose, children }: StripProps): ReactElement {
+function Strip({ picture, title, text, whole, close, onClose, children }: StripProps): ReactElement {
   return (
     <View style={[layout.row, styles.strip]}>
       {picture}
       <View style={layout.fill}>
         <Label size="small" bold numberOfLines={2}>{title}</Label>
-        {!!text && <Label size="small" color="muted" numberOfLines={2}>{text}</Label>}
+        {!!text && <Label size="small" color="muted" numberOfLines={whole ? undefined : 2}>{text}</Label>}
       </View>
       {children}
       <IconButton icon="close" label={close} onPress={onClose} />

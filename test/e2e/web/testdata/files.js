@@ -47,6 +47,7 @@
       return new Blob([plain.slice(0, 2), exif(), plain.slice(2), new Uint8Array(600_000)], { type: "image/jpeg" }); // as large as a photo
     },
     webm: film,
+    mp4: () => new Blob(["\0\0\0\x0cftypisom\0\0\0\x10moov\0\0\0\x08gpmd"], { type: "video/mp4" }), // only an action camera's GPS track
     pdf: (_, size) => new Blob(["%PDF-1.7\n", new Uint8Array(size - 9).fill(32)], { type: "application/pdf" }),
     html: () => new Blob([`<!doctype html>${script}`], { type: "text/html" }),
     svg: () => new Blob([`<svg xmlns="http://www.w3.org/2000/svg">${script}</svg>`], { type: "image/svg+xml" }),
@@ -120,6 +121,20 @@
       await person.write(text);
       const all = document.querySelectorAll(".msg");
       return all.length === before + 1 && !!all[before].querySelector(".ring");
+    },
+    // Sends a text with files before the page has examined them.
+    async sendUnexamined(text, names) {
+      const { arrayBuffer } = Blob.prototype;
+      const { promise: sent, resolve } = Promise.withResolvers();
+      Blob.prototype.arrayBuffer = async function () {
+        await sent;
+        return arrayBuffer.call(this);
+      };
+      await person.paste(names);
+      await person.write(text);
+      Blob.prototype.arrayBuffer = arrayBuffer;
+      resolve();
+      return true;
     },
     // Waits until the device keeps so many chosen files, and so many messages that wait for them.
     async keeps(files, messages) {

@@ -103,6 +103,7 @@ const uploadErrors = {
   forbidden: t("attachments.uploadForbidden"),
   not_found: t("messages.notMember"),
   file_different: t("attachments.differentFile"),
+  file_location: t("attachments.locationRemains"),
   file_missing: t("attachments.selectToResume"),
   file_unreadable: t("attachments.unreadableUpload"),
 };

@@ -10,6 +10,7 @@ import { t } from "../i18n/translate.js";
 import { formatSize } from "../lib/file-size.js";
 import { useChanges } from "../lib/observable.js";
 import { Blur, mediaLabel, Name, ProgressRing, FileIcon, SafeImage, uploadErrorText } from "./components.js";
+import { LocationQuestion } from "./location-question.js";
 import { describeFiles } from "./describe.js";
 import { unavailableText, useSource } from "./source.js";
 import { Voice } from "./voice.js";
@@ -117,5 +118,6 @@ export function Media({ store, conv, item, files }) {
     ${visual.length === 1 && picture(visual[0], styleOf(visual[0]))}
     ${visual.length > 1 && album(visual, picture)}
     ${files.filter((file) => !isVisual(file)).map((file) => html`<${FileItem} ...${props(file)} />`)}
-    ${pieces.filter(({ error }) => error).map(trouble)}</div>`;
+    ${pieces.filter(({ error }) => error).map(trouble)}
+    ${pieces.length > 0 && html`<${LocationQuestion} pieces=${pieces} />`}</div>`;
 }

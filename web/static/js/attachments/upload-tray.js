@@ -13,6 +13,7 @@ import { lazy } from "../ui/lazy.js";
 import { Blur, choose, icon, Name, ProgressRing, FileIcon, SafeImage, uploadErrorText } from "./components.js";
 import { describeFiles } from "./describe.js";
 import { useDrops } from "./drop.js";
+import { LocationQuestion } from "./location-question.js";
 import { usePreview } from "./media.js";
 
 const Menu = lazy(() => import("../ui/menu.js"), "Menu");
@@ -56,6 +57,7 @@ function Tray({ store, tray, onAdd }) {
     ${going.length > filesMax && html`<p class="full soft" role="status">
       <span>${t("attachments.splitIntoMessages", { count: Math.ceil(going.length / filesMax) })}</span>
       ${pieces.length >= trayMax && html`<span>${t("attachments.trayFull")}</span>`}</p>`}
+    <${LocationQuestion} pieces=${pieces} />
     ${captioned && html`<${Caption} store=${store} piece=${captioned} onClose=${() => setCaptioned(null)} />`}</div>`;
 }
 
