@@ -57,5 +57,5 @@ func TestReportingIsNotReading(t *testing.T) {
 	s.ok(conv.WithRights{Conv: "reports", Rights: conv.Rights{App: true}, Command: fsm.Encode(nil, appoint)})
 	file("abe")
 	file("mod")
-	s.equal("unread reports", s.row("mod").Unread, 1)
+	s.equal("unread reports", s.row("mod").Unread(), 1)
 }
