@@ -24,7 +24,8 @@ export interface Message {
     attachments?: Attachment[];
     /**
      * Files to upload and attach. They wait in the outbox, and later messages wait behind them. Photos and videos lose their GPS location, and
-     * get a thumbnail in browsers. Requires a client from `createClient`.
+     * get a thumbnail in browsers. If a location cannot be removed, the message fails with the reason `file_location`. Requires a client from
+     * `createClient`.
      */
     files?: FileSource[];
     /** The uploads of a message from `Tray.send`, which sets this. Display them with `attachmentsOf`. */

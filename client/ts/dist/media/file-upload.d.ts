@@ -15,6 +15,8 @@ export interface UploadRecord {
     cluster?: string;
     /** Whether a photo keeps its size and format. */
     original?: boolean;
+    /** Whether the file is sent even if its location cannot be removed. */
+    locationAllowed?: boolean;
     /** With the same seed, a file is encrypted to the same bytes, so that its upload can resume. */
     seed?: string;
 }
@@ -30,7 +32,7 @@ export declare class FileUpload {
     /** It is replaced, never modified. */
     record: UploadRecord;
     state: UploadState;
-    /** Why the upload has stopped. The SDK adds the reasons `file_unreadable`, `file_missing` and `file_different`. */
+    /** Why the upload has stopped. The SDK adds the reasons `file_unreadable`, `file_location`, `file_missing` and `file_different`. */
     error: ChatError | undefined;
     /** The number of bytes that have been uploaded. */
     sent: number;
@@ -60,6 +62,8 @@ export declare class FileUpload {
     start(over?: boolean): void;
     /** Provides the file of a `missing` upload. */
     supply(source: FileSource): void;
+    /** Uploads a file that was refused with the reason `file_location`. Ask the user first, because its readers may learn where it was recorded. */
+    allowLocation(): void;
     /** Sets the alternative text. */
     describe(alt: string): void;
     /** Cancels the upload, and removes the file from its tray or message. A message that has no other file is discarded. */

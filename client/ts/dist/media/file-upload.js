@@ -6,6 +6,7 @@ import { previewPath } from "./paths.js";
 import { cleanName, loadFileClient, prepare, withoutLocation } from "./prepare.js";
 const trustedFor = 3_600_000; // ms after which the server is asked whether it still has an upload
 const sealedGrowth = 1.064; // encryption pads a file by up to 1/16
+const refusals = ["file_too_large", "file_unreadable", "file_location"]; // reasons that a retry does not change
 const previewToCome = 1; // stands for the size of a thumbnail that does not exist yet
 const problem = (reason, message) => errorOf({ code: "invalid", reason, message });
 /** One file of a tray or of an unsent message. It is prepared at once, and uploaded while the client is connected. */
@@ -13,7 +14,7 @@ export class FileUpload {
     conv;
     record;
     state = "preparing";
-    /** Why the upload has stopped. The SDK adds the reasons `file_unreadable`, `file_missing` and `file_different`. */
+    /** Why the upload has stopped. The SDK adds the reasons `file_unreadable`, `file_location`, `file_missing` and `file_different`. */
     error;
     /** The number of bytes that have been uploaded. */
     sent = 0;
@@ -72,7 +73,7 @@ export class FileUpload {
             const error = asChatError(cause, "unavailable", "cannot upload the file");
             if (error.code === "conflict" && !over)
                 return this.start(true); // the photo was encoded differently this time
-            this.#set(error.reason === "file_too_large" || error.reason === "file_unreadable" ? "refused" : "failed", error);
+            this.#set(refusals.includes(error.reason) ? "refused" : "failed", error);
         });
     }
     /** Provides the file of a `missing` upload. */
@@ -81,6 +82,11 @@ export class FileUpload {
             return this.#set("missing", problem("file_different", `the file is not ${this.record.name}: select the original file`));
         }
         this.source = source;
+        this.start();
+    }
+    /** Uploads a file that was refused with the reason `file_location`. Ask the user first, because its readers may learn where it was recorded. */
+    allowLocation() {
+        this.record = { ...this.record, locationAllowed: true };
         this.start();
     }
     /** Sets the alternative text. */
@@ -163,8 +169,9 @@ export class FileUpload {
     }
     /** Every file leaves the device here. Its location is removed only now, because loading the code for that needs a connection too. */
     async #send(file, preview, transfer) {
-        const [blob, [files, id]] = await Promise.all([withoutLocation(file), this.#destination()]);
-        const options = { ...transfer, file: id, preview: preview && (await withoutLocation(preview)) };
+        const clean = (blob) => withoutLocation(blob, cleanName(this.record.name), !!this.record.locationAllowed);
+        const [blob, [files, id]] = await Promise.all([clean(file), this.#destination()]);
+        const options = { ...transfer, file: id, preview: preview && (await clean(preview)) };
         if (options.signal?.aborted)
             return {};
         if (!isPrivate(this.conv)) {

@@ -3,8 +3,11 @@ import type { Drawn } from "./draw.js";
 import type { Shape } from "./measure.js";
 /** Returns a function that runs tasks one at a time. */
 export declare function serial(): <T>(task: () => Promise<T>) => Promise<T>;
-/** Removes the location of a photo or video, which keeps its size. It rejects if its code cannot be loaded, so that the file is not sent. */
-export declare function withoutLocation(file: Blob): Promise<Blob>;
+/**
+ * Removes the location of a photo or video, which keeps its size. So that the file is not sent, it rejects if its code cannot be loaded, or if
+ * a location may remain and is not `allowed`.
+ */
+export declare function withoutLocation(file: Blob, name: string, allowed: boolean): Promise<Blob>;
 /** Loads the code that transfers files. */
 export declare const loadFileClient: () => Promise<typeof import("./file-client.js")>;
 /** Loads the code that prepares and sends files in advance, because browsers remember a failed import until the page is reloaded. */

@@ -18,10 +18,13 @@ const inTurn = /* @__PURE__ */ serial(); // ten decoded photos would not fit in 
 async function loadDrawing() {
     return globalThis.document && withTimeout(import("./draw.js"), loadWithin, "loading").catch(() => undefined);
 }
-/** Removes the location of a photo or video, which keeps its size. It rejects if its code cannot be loaded, so that the file is not sent. */
-export async function withoutLocation(file) {
-    const { stripLocation } = await withTimeout(import("./strip-location.js"), loadWithin, "loading");
-    return inTurn(() => stripLocation(file));
+/**
+ * Removes the location of a photo or video, which keeps its size. So that the file is not sent, it rejects if its code cannot be loaded, or if
+ * a location may remain and is not `allowed`.
+ */
+export async function withoutLocation(file, name, allowed) {
+    const { checkedCopy } = await withTimeout(import("./strip-location.js"), loadWithin, "loading");
+    return inTurn(() => checkedCopy(file, name, allowed));
 }
 /** Loads the code that transfers files. */
 export const loadFileClient = () => withTimeout(import("./file-client.js"), loadWithin, "loading");

@@ -38,7 +38,7 @@ export class Tray extends Observable {
     }
     /** The size of the photos as they were selected, or 0 if {@link setOriginal} would make no difference. */
     get originalBytes() {
-        const photos = this.#sendable.filter(({ attachment }) => kindOf(attachment) === "photo");
+        const photos = this.uploads.filter(({ attachment }) => kindOf(attachment) === "photo");
         const scaled = this.original || photos.some(({ attachment, record }) => attachment.size !== record.size);
         return scaled ? photos.reduce((sum, { record }) => sum + record.size, 0) : 0;
     }

@@ -77,10 +77,10 @@ function Upload({ upload }) {
     const { name } = attachment;
     const text = error ? format.error(error) : state === "done" ? "" : format.text(state === "waiting" ? "connecting" : "uploading");
     const picture = kindOf(attachment) === "photo" && _jsx(View, { style: styles.thumbnail, children: _jsx(Photo, { conv: conv, attachment: attachment, source: source }) });
-    return (_jsx(Strip, { picture: picture, title: name, text: text, close: format.text("removeFile", { name }), onClose: () => upload.remove(), children: state === "failed" && _jsx(TextButton, { label: format.text("retry"), onPress: () => upload.start() }) }));
+    return (_jsx(Strip, { picture: picture, title: name, text: text, whole: true, close: format.text("removeFile", { name }), onClose: () => upload.remove(), children: state === "failed" && _jsx(TextButton, { label: format.text("retry"), onPress: () => upload.start() }) }));
 }
-function Strip({ picture, title, text, close, onClose, children }) {
-    return (_jsxs(View, { style: [layout.row, styles.strip], children: [picture, _jsxs(View, { style: layout.fill, children: [_jsx(Label, { size: "small", bold: true, numberOfLines: 2, children: title }), !!text && _jsx(Label, { size: "small", color: "muted", numberOfLines: 2, children: text })] }), children, _jsx(IconButton, { icon: "close", label: close, onPress: onClose })] }));
+function Strip({ picture, title, text, whole, close, onClose, children }) {
+    return (_jsxs(View, { style: [layout.row, styles.strip], children: [picture, _jsxs(View, { style: layout.fill, children: [_jsx(Label, { size: "small", bold: true, numberOfLines: 2, children: title }), !!text && _jsx(Label, { size: "small", color: "muted", numberOfLines: whole ? undefined : 2, children: text })] }), children, _jsx(IconButton, { icon: "close", label: close, onPress: onClose })] }));
 }
 const styles = /* @__PURE__ */ StyleSheet.create({
     composer: { flexShrink: 1, borderTopWidth: StyleSheet.hairlineWidth },

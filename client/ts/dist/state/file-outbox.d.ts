@@ -18,6 +18,8 @@ export declare class FileOutbox extends Outbox {
     /** Also forgets the messages that another client has taken over during a pause, and may have sent or discarded. */
     load(user: string): Promise<void>;
     retry(id: string): void;
+    /** Treats a tray's message that failed because of a location like one whose files were all removed, so that its text returns to the draft. */
+    discard(id: string): boolean;
     /** A message whose files are not uploaded has not been transmitted. */
     protected adopt(key: string, row: Row): void;
     protected isVolatile(item: Item): boolean;

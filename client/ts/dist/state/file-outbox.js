@@ -74,6 +74,13 @@ export class FileOutbox extends Outbox {
         }
         super.retry(id);
     }
+    /** Treats a tray's message that failed because of a location like one whose files were all removed, so that its text returns to the draft. */
+    discard(id) {
+        const item = this.failed.find(({ message }) => message.id === id);
+        if (item?.message.uploads && item.message.error?.reason === "file_location")
+            item.message = { ...item.message, uploads: [] };
+        return super.discard(id);
+    }
     /** A message whose files are not uploaded has not been transmitted. */
     adopt(key, row) {
         const { files, uploads, uploaded } = row.message;

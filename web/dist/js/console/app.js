@@ -364,7 +364,7 @@ disabled=${O||h==="operator"&&!b.length} onClose=${p} run=${I}>
 <${ot} id="role" label=${t("Role")} options=${M} value=${h} onChoose=${m} />
 ${h==="operator"&&Object.entries(Vd).map(([J,x])=>c`<${ee} label=${x} checked=${f.includes(J)} onToggle=${$(J)} />`)}
 ${h==="admin"&&c`<p>${t("Administrators manage the cluster and all users, and can read every unencrypted conversation.")}</p>`}
-${k&&c`<p>${r?t("{user} will be able to read all public channels.",{user:n}):t("{user} stays in their conversations, including public channels, and loses access to all others. Remove them from those that they must not read. Their invite links and webhooks are revoked. If they have never signed in, they also leave the default channels.",{user:n})}</p>`}
+${k&&c`<p>${r?t("{user} will be able to read all public channels.",{user:n}):t("{user} stays in their conversations, including public channels, and loses access to all others. Remove them from those that they must not read. Their invite links and webhooks are revoked. They also leave the channels that they got only by default.",{user:n})}</p>`}
 ${i&&c`<p class="soft">${t("If your identity provider decides who is an administrator, it overrides this choice.")}</p>`}
 ${v&&(l?Bo:c`<p>${t("{user} will be signed out on all devices.",{user:n})}</p>`)}
 <${T}>user ${R[h]}</></>`}function Jd({call:e,user:o,disabled:n,own:s,onDone:r,onClose:a}){let[i,l]=g(null),d=async()=>{let p=await e("POST","users/disable",{user:o,disabled:!n});r(),p.ownerless?.length&&(l(p.ownerless),await At())};return i?c`<${ce} title=${t("Choose new owners")} onClose=${a}>

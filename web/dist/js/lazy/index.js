@@ -230,7 +230,7 @@ obstacle=${!zo(t)&&y("You don't have permission to do this.")}>
 <select class="input" id=${e} value=${o} onChange=${r=>s(Number(r.target.value))}>
 ${[...new Set([0,...n,o])].map(r=>k`<option value=${r}>${r?po(r):y("Off")}</option>`)}</select></div>`,La=({model:e,room:t,go:o,onClose:n})=>k`<${N} title=${y("Leave “{title}”?",{title:e.title(t)})}
 button=${y("Leave")} danger onClose=${n} run=${s=>gr(e,t,e.me,"none").then(()=>s.aborted||o("/"))}>
-<p>${t.info?.listed&&!t.archived?y("You can join this channel again at any time."):y("You will get no new messages. To return, you must be added again.")}</p><//>`,rm=({model:e,room:t,go:o,onClose:n})=>k`<${N} title=${y("Archive “{title}” for everyone?",{title:e.title(t)})}
+<p>${t.info?.listed&&!t.archived?y("You can join this channel again at any time."):y("You will lose access to this conversation, including its earlier messages. To return, you must be added again.")}</p><//>`,rm=({model:e,room:t,go:o,onClose:n})=>k`<${N} title=${y("Archive “{title}” for everyone?",{title:e.title(t)})}
 button=${y("Archive channel")} danger onClose=${n}
 run=${s=>e.client.alter(t.id,{archived:!0}).then(()=>s.aborted||o(uo(t.id)))}>
 <p>${y("The channel becomes read-only for everyone and moves to the archive. Its messages can still be read and searched, and an admin can restore it at any time.")}</p><//>`,am=({model:e,room:t,go:o,onClose:n})=>k`<${N} title=${y("Delete “{title}”?",{title:e.title(t)})}

@@ -52,6 +52,7 @@ export const commonTexts = {
         timeout: "The server did not respond.",
         too_large: "The message is too long.",
         file_too_large: "The file is too large.",
+        file_location: "Can't remove the location from {text}. Send a copy without a location instead.",
         file_missing: "This file is not available.",
         file_unreadable: "Can't read this file. To send a folder, zip it first.",
         too_many_attachments: "The message has too many files.",

@@ -67,12 +67,13 @@ export const shellTexts = {
     block: "Block",
     blockUser: "Block {name}",
     blockTitle: "Block {name}?",
-    blockExplanation: "They won't be able to message you or add you to groups. You'll still see each other's messages in groups you share, but their mentions won't notify you.",
+    blockExplanation: "They won't be able to message you or add you to groups. You'll still see each other's messages in groups with other people, " +
+        "but their mentions won't notify you.",
     blockedUser: "You have blocked {name}.",
     unblock: "Unblock",
     unblockUser: "Unblock {name}",
     leave: "Leave",
     leaveTitle: "Leave “{title}”?",
-    leaveWarning: "You will get no new messages. To return, you must be added again.",
+    leaveWarning: "You will lose access to this conversation, including its earlier messages. To return, you must be added again.",
     leavePublicWarning: "You can join this channel again at any time.",
 };

@@ -78,14 +78,15 @@ export const texts: object = {
   "block": "Blockieren",
   "blockUser": "{name} blockieren",
   "blockTitle": "{name} blockieren?",
-  "blockExplanation": "Diese Person kann dir nicht mehr schreiben und dich nicht zu Gruppen hinzufügen. In Gruppen mit weiteren Personen " +
-    "seht ihr eure Nachrichten weiterhin, aber ihre Erwähnungen benachrichtigen dich nicht.",
+  "blockExplanation": "Diese Person kann dir nicht mehr schreiben und dich nicht zu Gruppen hinzufügen. In Gruppen mit weiteren " +
+    "Personen seht ihr eure Nachrichten weiterhin, aber ihre Erwähnungen benachrichtigen dich nicht.",
   "blockedUser": "Du hast {name} blockiert.",
   "unblock": "Blockierung aufheben",
   "unblockUser": "Blockierung von {name} aufheben",
   "leave": "Verlassen",
   "leaveTitle": "„{title}“ verlassen?",
-  "leaveWarning": "Du verlierst den Zugriff auf diese Unterhaltung, auch auf frühere Nachrichten. Um zurückzukehren, musst du wieder hinzugefügt werden.",
+  "leaveWarning": "Du verlierst den Zugriff auf diese Unterhaltung, auch auf frühere Nachrichten. Um zurückzukehren, musst du " +
+    "wieder hinzugefügt werden.",
   "leavePublicWarning": "Du kannst diesem Kanal jederzeit wieder beitreten.",
   "system.added": "{name} hat {names} hinzugefügt",
   "system.addedMany": {
@@ -449,6 +450,7 @@ export const texts: object = {
     "timeout": "Der Server hat nicht geantwortet.",
     "too_large": "Die Nachricht ist zu lang.",
     "file_too_large": "Die Datei ist zu groß.",
+    "file_location": "Der Standort lässt sich nicht aus {text} entfernen. Sende stattdessen eine Kopie ohne Standort.",
     "file_missing": "Diese Datei ist nicht verfügbar.",
     "file_unreadable": "Die Datei ist nicht lesbar. Sende Ordner als ZIP-Datei.",
     "too_many_attachments": "Die Nachricht enthält zu viele Dateien.",

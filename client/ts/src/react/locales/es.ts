@@ -82,8 +82,8 @@ export const texts: object = {
   "block": "Bloquear",
   "blockUser": "Bloquear a {name}",
   "blockTitle": "¿Bloquear a {name}?",
-  "blockExplanation": "Esta persona no podrá enviarte mensajes ni añadirte a grupos. En los grupos con más gente verás sus mensajes y " +
-    "verá los tuyos, pero sus menciones no te notificarán.",
+  "blockExplanation": "Esta persona no podrá enviarte mensajes ni añadirte a grupos. En los grupos con más gente verás sus " +
+    "mensajes y verá los tuyos, pero sus menciones no te notificarán.",
   "blockedUser": "Has bloqueado a {name}.",
   "unblock": "Desbloquear",
   "unblockUser": "Desbloquear a {name}",
@@ -472,6 +472,7 @@ export const texts: object = {
     "timeout": "El servidor no respondió.",
     "too_large": "El mensaje es demasiado largo.",
     "file_too_large": "El archivo es demasiado grande.",
+    "file_location": "No se puede quitar la ubicación de {text}. Envía una copia sin ubicación.",
     "file_missing": "Este archivo no está disponible.",
     "file_unreadable": "No se puede leer el archivo. Para enviar una carpeta, comprímela antes.",
     "too_many_attachments": "El mensaje tiene demasiados archivos.",

@@ -415,6 +415,7 @@ export const texts: object = {
     "timeout": "服务器没有响应。",
     "too_large": "消息过长。",
     "file_too_large": "文件过大。",
+    "file_location": "无法移除 {text} 中的位置信息。请改为发送不含位置信息的副本。",
     "file_missing": "此文件不可用。",
     "file_unreadable": "无法读取此文件。如需发送文件夹，请先压缩。",
     "too_many_attachments": "消息中的文件过多。",
