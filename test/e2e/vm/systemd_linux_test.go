@@ -128,7 +128,7 @@ func TestMaintainOneNode(t *testing.T) {
 
 	v.run("apt-get purge --yes chatnode")
 	v.refuses("systemctl is-active chatnode", "inactive")
-	v.run("test ! -e /etc/chatnode/auth.secret; ls /var/lib/chatnode/* /var/backups/chatnode/*")
+	v.run("test -s /etc/chatnode/auth.secret; test ! -e /etc/chatnode/join.token; ls /var/lib/chatnode/* /var/backups/chatnode/*")
 }
 
 // sandboxExceptions returns a drop-in file with all lines that the install guide offers.
