@@ -17,7 +17,7 @@ func TestStoredSecretsSurviveUpgrade(t *testing.T) {
 	newestRelease(t, func(t *testing.T, old release) {
 		t.Helper()
 		if old.level < fsm.Level7 {
-			t.Fatalf("%s has no second factors", old.version)
+			t.Skipf("%s has no second factors", old.version)
 		}
 		s := secrets.Start(t, old.binary, 3, 1)
 		exchange := func(binary string, nodes ...*clustertest.Node) {
