@@ -120,7 +120,7 @@ func (c Config) needs() needs {
 // workload returns the configuration of the clients, and the features that it omits because the cluster's feature level is too low.
 func (c Config) workload(level int) (w workload.Config, omitted []workload.Feature) {
 	w = workload.DefaultConfig()
-	w.NoEdits = c.OldBinary != ""
+	w.OldNodes = c.OldBinary != ""
 	w.Seed, w.Load, w.Liveness, w.EraseWithin, w.Logger = c.Seed, c.Load, c.Liveness, eraseWithin, c.Logger
 	w.Clients, w.Conversations, w.Guests, w.Rate, w.TextBytesMax = c.Clients, c.Conversations, c.Guests, c.Rate, c.TextBytesMax
 	w.SlotMoves, w.Keyless = c.needs().moves, onlyBetweenNodes(c.Faults)

@@ -83,7 +83,7 @@ func (w *worker) amend(ctx context.Context, conv string, pick uint64) {
 	switch {
 	case own != "" && kind == 0:
 		typ, body, method, path = chat.Redact, "", http.MethodDelete, ""
-	case own != "" && !w.l.cfg.NoEdits:
+	case own != "" && !w.l.cfg.OldNodes:
 		typ, body, method, path = chat.Edit, text(w.rnd, w.l.cfg.TextBytesMax), http.MethodPatch, ""
 	case kind == 0: // pins are edits of the first entry
 		user, typ, about, body, path = owner, chat.Edit, 1, fmt.Sprintf(`{"pin":%d}`, m.seq), "/pin"

@@ -62,7 +62,7 @@ func (f Feature) Level() int {
 type Config struct {
 	Seed     uint64
 	Features []Feature
-	NoEdits  bool // Amend edits no messages, because some nodes may run release 0.9.0, which returns replaced text
+	OldNodes bool // some nodes may run release 0.9.0, which returns replaced text and lets former members read
 
 	Clients       int     // writing devices
 	Conversations int     // each has all writing devices as members

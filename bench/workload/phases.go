@@ -232,6 +232,7 @@ func (l *Workload) Close() {
 // are passed to [check.Porcupine].
 func (l *Workload) Judge(h *check.History, hashes []check.Hashes, budget time.Duration, page func(string, porcupine.LinearizationInfo)) *check.Report {
 	var rep *check.Report
+	h.FormerMembersRead = l.cfg.OldNodes
 	if l.HasFinalReads() {
 		rep = check.Sweep(h, l.finals, hashes)
 		check.Files(rep, l.files, l.c.Replicas)

@@ -134,7 +134,9 @@ func (a *access) constant(user string) bool {
 }
 
 func (c *conv) leaks() {
-	c.readsAfterRemoval()
+	if !c.formerMembersRead {
+		c.readsAfterRemoval()
+	}
 	for _, op := range c.ops {
 		if op.Outcome != OK {
 			continue

@@ -173,6 +173,8 @@ type History struct {
 	Ops     []Op
 	Streams []Stream
 	Notes   []Note
+
+	FormerMembersRead bool // some nodes may show a former member the entries from before their removal
 }
 
 // Entry is an entry of the final log as one replica holds it.

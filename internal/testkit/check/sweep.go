@@ -16,6 +16,8 @@ type conv struct {
 	sums    map[string]Sum    // sender/client id → what it was sent with
 	access  access
 	feeds   []*feed // of all users, shared with the other conversations
+
+	formerMembersRead bool // see [History.FormerMembersRead]
 }
 
 func (c *conv) bad(rule Rule, format string, args ...any) { c.rep.add(rule, c.name, format, args...) }
@@ -31,6 +33,7 @@ func Sweep(h *History, finals []Final, hashes []Hashes) *Report {
 		c := convs[name]
 		if c == nil {
 			c = &conv{name: name, rep: rep, byID: map[string]uint64{}, called: map[string]int64{}, sums: map[string]Sum{}}
+			c.formerMembersRead = h.FormerMembersRead
 			convs[name] = c
 		}
 		return c
