@@ -123,38 +123,26 @@ func (s *Provisioning) hasOtherUsers(ctx context.Context, u chat.UserID, wait ti
 
 // Reset sets a user's password and revokes all of the user's sessions.
 func (s *Provisioning) Reset(ctx context.Context, u chat.UserID, password string) error {
-	hash, err := s.hashIfSet(ctx, password)
-	if err == nil {
-		_, err = s.set(ctx, u, hash, 0, 0)
+	if password == "" {
+		return s.set(ctx, user.ChangeAccount{User: u})
 	}
-	return err
+	hash, err := s.passwords.Hash(ctx, password)
+	if err != nil {
+		return err
+	}
+	return s.signIn.reportPasswordChange(ctx, u, "", func(ctx context.Context) error { return s.set(ctx, user.ChangeAccount{User: u, Password: hash}) })
 }
 
 func (s *Provisioning) setFlags(ctx context.Context, u chat.UserID, mask, flags user.Flags) error {
-	_, err := s.set(ctx, u, "", mask, flags)
+	err := s.set(ctx, user.ChangeAccount{User: u, Mask: mask, Flags: flags})
 	s.directory.names.forget(u)
 	return err
 }
 
-func (s *Provisioning) hashIfSet(ctx context.Context, password string) (string, error) {
-	if password == "" {
-		return "", nil
-	}
-	return s.passwords.Hash(ctx, password)
-}
-
-func (s *Provisioning) set(ctx context.Context, u chat.UserID, hash string, mask, flags user.Flags) (*user.Account, error) {
-	c := user.ChangeAccount{User: u, Password: hash, Mask: mask, Flags: flags}
-	apply := func(ctx context.Context) error {
-		_, err := s.do(ctx, "change the account", string(u), c)
-		s.access.ended(u, err)
-		return err
-	}
-	changed := &user.Account{User: u, Flags: flags, Password: hash}
-	if hash == "" {
-		return changed, apply(ctx)
-	}
-	return changed, s.signIn.reportPasswordChange(ctx, u, "", apply)
+func (s *Provisioning) set(ctx context.Context, c user.ChangeAccount) error {
+	_, err := s.do(ctx, "change the account", string(c.User), c)
+	s.access.ended(c.User, err)
+	return err
 }
 
 // AddKey creates an API key for a bot. It also creates the bot if it does not exist.
