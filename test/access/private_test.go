@@ -41,6 +41,7 @@ func TestPrivateConversations(t *testing.T) {
 	t.Parallel()
 	c := start(t, allowing("yes", ""))
 	const conv, unsealed = "d~~plans", "is end-to-end encrypted"
+	c.asOperator(t, "POST", "/v1/admin/users", `{"user":"ann","password":"a long password","admin":false}`, "")
 	c.must(t, "ann", conv, creating(groupWithBob+statement("ann bob")))
 	c.must(t, "ann", conv, sending(sealedUnder(2)+`,"mentions":["bob"]`))
 
@@ -68,7 +69,6 @@ func TestPrivateConversations(t *testing.T) {
 	c.has(t, "bob", "", get("/v1/search", `"q":"tea","conv":"d~~plans"`), "forbidden", true)
 
 	c.must(t, "ann", conv, keying(2, statement("ann bob cas")+`,"changes":[{"user":"cas","role":"writer"}]`))
-	c.asOperator(t, "POST", "/v1/admin/users", `{"user":"ann","password":"a long password","admin":false}`, "")
 	c.asOperator(t, "POST", "/v1/admin/users/delete", `{"user":"ann"}`, "")
 	c.has(t, "bob", conv, new(verbs["info"]), `"role":"owner","members_max":500,"member_count":2`, true)
 	c.refused(t, "bob", conv, sending(sealedUnder(5)), "stale_key")

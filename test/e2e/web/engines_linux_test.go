@@ -130,6 +130,10 @@ func tour(v visitor) {
 	v.check("colours")
 	v.shot("sign in")
 	firstSteps(v, c)
+	// The users who write to ann have only tokens.
+	if _, stderr, code := clustertest.Run(v.t, "user", "add", "ann", "--adopt", "--addr", c.Nodes[0].URL(), "--token", c.AdminToken(v.t)); code != 0 {
+		v.t.Fatal(stderr)
+	}
 	fill(v.t, c, 500)
 	v.click(".conv", "Every order")
 	v.await(`person.sees(1, "order")`)
