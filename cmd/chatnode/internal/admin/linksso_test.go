@@ -20,6 +20,8 @@ func FuzzLinkFile(f *testing.F) {
 			`used the columns "Username" and "Email", and ignored "Name", "Team"]`,
 		"user,email,SSO ID\nann,a@b,staff:1":    "[{ann staff:1}]",
 		"user,old email,new email\nann,a@b,a@c": "cannot tell which two",
+		"user,email,Restrict\nann,a@b,yes":      `the column "Restrict" would have no effect`,
+		"user,email,Exclusions\nann,a@b,yes":    `the column "Exclusions" would have no effect`,
 		"user,email,Dizabled\nann,a@b,yes":      `the column "Dizabled" would have no effect`,
 		"user,email,Disabeld\nann,a@b,yes":      `the column "Disabeld" would have no effect`, //nolint:misspell // the typing error is the input
 		"# nobody":                              "lists no accounts",

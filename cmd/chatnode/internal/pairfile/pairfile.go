@@ -158,8 +158,8 @@ func (f *Layout) chooseColumns(header []string) (columns [2]int, err error) {
 }
 
 // accessWords are those with which someone would try to limit a user's access.
-var accessWords = strings.Fields(`guest admin administrator role disabled disable active inactive activated deactivated restricted restriction
-	access permission skip skipped exclude excluded`)
+var accessWords = strings.Fields(`guest admin administrator role disabled disable active inactive activated deactivated activation deactivation
+	restrict restricted restriction access permission skip skipped exclude excluded exclusion`)
 
 // mayLimitAccess reports whether a heading has one of the [accessWords], also misspelled or in the plural.
 func mayLimitAccess(heading string) bool {
