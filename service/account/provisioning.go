@@ -35,9 +35,9 @@ func newProvisioning(b backend, access *Access, signIn *SignIn, directory *Direc
 	return &Provisioning{backend: b, access: access, signIn: signIn, directory: directory, mail: mail, passwords: passwords, invitations: newInvitationLimits()}
 }
 
-// Add creates an account on behalf of an operator. It rejects the name of any existing user, because that may be another person. If password
-// is "", the user cannot sign in with a password yet. If admin is nil, the account is an administrator only if no one else has used the
-// cluster yet.
+// Add creates an account on behalf of an operator. It rejects a name that has an account or is reserved for tokens, because its owner may be
+// another person. If password is "", the user cannot sign in with a password yet. If admin is nil, the account is an administrator only if no
+// one else has used the cluster yet.
 func (s *Provisioning) Add(ctx context.Context, name, password string, admin *bool) (*user.Account, error) {
 	return s.addByOperator(ctx, name, password, admin, false)
 }
@@ -123,9 +123,6 @@ func (s *Provisioning) hasOtherUsers(ctx context.Context, u chat.UserID, wait ti
 
 // Reset sets a user's password and revokes all of the user's sessions.
 func (s *Provisioning) Reset(ctx context.Context, u chat.UserID, password string) error {
-	if password == "" {
-		return s.set(ctx, user.ChangeAccount{User: u})
-	}
 	hash, err := s.passwords.Hash(ctx, password)
 	if err != nil {
 		return err
