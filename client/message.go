@@ -56,7 +56,7 @@ type Message struct {
 	// conversations.
 	Poll *chat.NewPoll
 
-	// KeepUnread is ignored, because sending marks nothing as read. Without it, a node of release 0.9.0 does.
+	// KeepUnread is ignored, because sending marks nothing as read. A node of release 0.9.0 marks the conversation as read unless it is true.
 	KeepUnread bool
 
 	// ID is the idempotency key. Messages with the same ID are stored only once, even if different processes

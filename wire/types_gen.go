@@ -456,7 +456,7 @@ type SendRequest struct {
 	Click       string        // The value of a button of the message target. The text must be its label. Requires the feature buttons.
 	Inline      bool          // Set to true to show a click in the conversation too, as an ordinary reply. Requires the feature inline_clicks.
 	Poll        *chat.NewPoll // Makes the message a poll. Requires the feature polls.
-	KeepUnread  bool          // Ignored, because sending marks nothing as read. Without it, a node of release 0.9.0 does.
+	KeepUnread  bool          // Ignored, because sending marks nothing as read. A node of release 0.9.0 marks the conversation as read unless this is true.
 }
 
 // Type implements [Request].

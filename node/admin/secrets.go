@@ -95,8 +95,8 @@ func listFindings(f shard.Findings) string {
 // recheckEvery is the interval at which a long request, such as an export or a backup, checks that its token is still accepted.
 const recheckEvery = time.Second
 
-// untilRevoked returns a context that is canceled when the auth secret that signed the caller's token is withdrawn. A read also ends with
-// the caller's account or session. A change does not, because it may have revoked them itself.
+// untilRevoked returns a context that is canceled when the auth secret that signed the caller's token is withdrawn. A GET request is also
+// canceled when the caller is disabled or signed out. Other requests continue then, because they may have caused that themselves.
 func (a *admin) untilRevoked(r *http.Request, p auth.Principal) (_ context.Context, stop func()) {
 	ctx, cancel := context.WithCancelCause(r.Context())
 	isRead := r.Method == http.MethodGet

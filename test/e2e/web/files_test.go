@@ -309,7 +309,7 @@ func (s exchange) secondThoughts() {
 	call[bool](s.bob, "unstall")
 }
 
-// location attaches a video with a GPS track. Bob is asked about it in the tray, and also if he has already sent the message.
+// location attaches a video with a GPS track. The client asks for confirmation in the tray, and also after the message was sent.
 func (s exchange) location() {
 	const name = "GX010042 the long ride from our front door to the tea garden and back again.mp4"
 	answer := func(shot, button string) {

@@ -1356,7 +1356,7 @@ final class NewMessage {
   /// Set to true to show a click in the conversation too, as an ordinary reply. Requires the feature inline_clicks.
   final bool? inline;
 
-  /// Ignored, because sending marks nothing as read. Without it, a node of release 0.9.0 does.
+  /// Ignored, because sending marks nothing as read. A node of release 0.9.0 marks the conversation as read unless this is true.
   final bool? keepUnread;
 
   final List<String>? mentions;

@@ -553,7 +553,7 @@ class NewMessage(Struct, frozen=True, kw_only=True, omit_defaults=True, repr_omi
     inline: bool | None = None
     """Set to true to show a click in the conversation too, as an ordinary reply. Requires the feature inline_clicks."""
     keep_unread: bool | None = None
-    """Ignored, because sending marks nothing as read. Without it, a node of release 0.9.0 does."""
+    """Ignored, because sending marks nothing as read. A node of release 0.9.0 marks the conversation as read unless this is true."""
     mentions: Sequence[str] | None = None
     more: bool | None = None
     """Set to true to stream the message. An edit without more finishes it. Requires the feature streaming."""

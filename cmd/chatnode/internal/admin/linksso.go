@@ -207,7 +207,7 @@ func parseLinkTargets(file []byte) (targets []account.LinkTarget, ignored []stri
 		number, cells := row.Line, row.Cells
 		if len(cells) != 2 {
 			return nil, ignored, fmt.Errorf("line %d must have 2 columns, but has %d: write only a username, and an email address or SSO user ID, "+
-				"or add a header with the headings \"account\" and \"to\"", number, len(cells))
+				"or add a header with the columns \"account\" and \"to\"", number, len(cells))
 		}
 		name := accountNamed(strings.TrimPrefix(cells[0], "@"))
 		if isIdentity := user.ProviderPrefix(name) != "" && chat.ValidUserID(string(name)); !user.ValidName(name) && !isIdentity {

@@ -137,7 +137,7 @@ func (a *App) withSessions(ctx context.Context, use func(all Sessions, save func
 func (a *App) SaveSession(base string, s client.Grant) error {
 	return a.withSessions(context.Background(), func(all Sessions, save func() error) error {
 		delete(all, base)
-		delete(all, all.key(base)) // which would otherwise take its place
+		delete(all, all.key(base)) // the session of the same host over http, which commands would fall back to
 		if s.User != "" {
 			all[base] = s
 		}

@@ -81,7 +81,7 @@ func mapUsers(users []*source.User, file []byte) (ignored []string, err error) {
 func mapUser(matches []*source.User, cells []string) error {
 	if len(cells) != 2 {
 		return fmt.Errorf("found %d columns instead of 2: write the user in the export, a comma and the chatnode user ID, or start the line with #; "+
-			"a file with more columns needs a header with the headings source and chatnode", len(cells))
+			"a file with more columns needs a header with the columns \"source\" and \"chatnode\"", len(cells))
 	}
 	account := chat.UserID(cells[1])
 	switch {

@@ -92,7 +92,7 @@ func (a *app) leaveCommand() *cobra.Command {
 	return a.conversationCommand(&cobra.Command{
 		Use:     "leave CONVERSATION",
 		Short:   "Leave a group conversation or channel",
-		Long:    "Leave a conversation. Unless it is a public channel, you can then no longer read\nany of its messages.",
+		Long:    "Leave a conversation. Only members can read its messages, including the earlier\nones, unless it is a public channel.",
 		Example: "  chatnode conversation leave general",
 		Args:    cobra.ExactArgs(1),
 	}, func(ctx context.Context, c *client.Client, conv chat.ConvID, _ []string) error {

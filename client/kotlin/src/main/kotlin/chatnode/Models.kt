@@ -454,7 +454,7 @@ public data class NewMessage(
     val forward: MessageRef? = null,
     /** Set to true to show a click in the conversation too, as an ordinary reply. Requires the feature inline_clicks. */
     val inline: Boolean? = null,
-    /** Ignored, because sending marks nothing as read. Without it, a node of release 0.9.0 does. */
+    /** Ignored, because sending marks nothing as read. A node of release 0.9.0 marks the conversation as read unless this is true. */
     @SerialName("keep_unread") val keepUnread: Boolean? = null,
     val mentions: List<String>? = null,
     /** Set to true to stream the message. An edit without more finishes it. Requires the feature streaming. */
