@@ -396,10 +396,16 @@ func TestNoWayDown(t *testing.T) {
 		t.Errorf("a join at a remote peer without TLS: %v", err)
 	}
 	newcomer.DataDir, newcomer.Cluster.JoinTimeout = "", 2*time.Second
-	_, err := NewFrontend(t.Context(), newcomer, Options{Peers: []string{remote}}, slog.New(slog.DiscardHandler))
-	if !strings.Contains(fmt.Sprint(err), "--tls-peer-auto=false") {
-		t.Errorf("a front-end of a remote peer without TLS: %v", err)
-	}
+	wait.Until(t, "the advice for a front-end of a remote peer without TLS", func() error { // on a busy machine, no attempt may finish in time
+		_, err := NewFrontend(t.Context(), newcomer, Options{Peers: []string{remote}}, slog.New(slog.DiscardHandler))
+		if err == nil {
+			t.Fatal("the front-end has started")
+		}
+		if !strings.Contains(err.Error(), "--tls-peer-auto=false") {
+			return err
+		}
+		return nil
+	})
 	startFrontend(t, first, remote)
 	halt(t, n1)
 	if _, err := enrolled(t, open(first), Options{}); err == nil || !strings.Contains(err.Error(), "--insecure") {

@@ -63,12 +63,17 @@ func Attach(ctx context.Context, d Deps, id *peer.Identity, limit time.Duration,
 	}
 	within, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
+	var before error
 	for attempt := 1; ; attempt++ {
 		m, err := a.ask(within)
 		if err == nil {
 			err = permanent.Error(a.adopt(m))
 			return a, err
 		}
+		if cutShort(within) && before != nil {
+			err = before // this attempt was cut short, so its error would hide the real cause
+		}
+		before = err
 		a.waiting(err)
 		switch {
 		case permanent.Is(err) && !peer.ClocksDiffer(err): // a machine that has just booted may not have set its clock yet

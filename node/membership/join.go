@@ -162,7 +162,7 @@ func (r *resolver) askPeers(ctx context.Context, let func(ctx context.Context, a
 		wrong, silent := 0, 0 // peers that are misconfigured, and peers that timed out
 		for i, addr := range r.JoinPeers {
 			m, err := r.askAt(ctx, stopped, "join", addr, let)
-			if err != nil && ctx.Err() != nil && before != nil {
+			if err != nil && cutShort(ctx) && before != nil {
 				err = before[i] // this attempt was cut short, so its error would hide the real cause
 			}
 			switch {
@@ -199,6 +199,12 @@ func (r *resolver) askPeers(ctx context.Context, let func(ctx context.Context, a
 			return nil, permanent.Transient(err) // at least one failure may be temporary
 		}
 	}
+}
+
+// cutShort reports whether ctx has ended. A connection can notice the deadline a moment before ctx does.
+func cutShort(ctx context.Context) bool {
+	deadline, ok := ctx.Deadline()
+	return ctx.Err() != nil || ok && !time.Now().Before(deadline)
 }
 
 // joinDistinct joins errors without repeating a message. Several peers give the same one if they redirect to their leader.
