@@ -75,7 +75,6 @@ generate: ## regenerate the frame codecs, API schemas, TypeScript types and refe
 	scripts/go.sh test ./cmd/chatnode -run TestCLIReference -update
 	scripts/go.sh test ./test/docs -run 'TestEvery(Setting|Metric)IsDocumented' -update
 	scripts/go.sh test ./bench/plan -run TestScalingPage -update
-	scripts/go.sh test ./fsm -run TestUpgradeGuide -update
 
 sdk: ## compile the TypeScript SDK into client/ts/dist, and bundle the web client with it
 	cd client/ts && npm ci --prefer-offline --no-audit --no-fund && rm -rf dist && npm run build

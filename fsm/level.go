@@ -17,7 +17,7 @@ type Level uint32
 // The feature levels. A released level is frozen: its commands, rows and results never change.
 // test/compat/released.txt says which release introduced each of them. New commands, rows and peer
 // messages belong to the newest level, which is not released. Give a new command that level in
-// tags.go, and describe the feature in levelfeatures.go.
+// tags.go, and name the feature in [Level.Brings].
 const (
 	Level1      Level = 1
 	Level2      Level = 2
@@ -33,7 +33,37 @@ const (
 
 	// LevelMax is the highest feature level that this binary supports.
 	LevelMax = levelNewest + levelsAhead
+
+	// LevelServed is the level of the previous release. Users are served from this level on, and only with peers that support it. Code
+	// outside the state machines, the Raft log, backups and restores therefore never checks for it, or for a lower one.
+	LevelServed = Level9
 )
+
+// Served returns the error for users of a cluster whose level l is below [LevelServed].
+func (l Level) Served() error {
+	if l >= LevelServed {
+		return nil
+	}
+	return chat.E("serve", chat.Unavailable, fmt.Sprintf("the cluster uses feature level %d, and this version serves users only from level %d on: "+
+		"an operator must run chatnode upgrade --finalize", l, LevelServed), nil).WithReason(chat.ReasonUpgradeRequired)
+}
+
+// TooOldAdvice says what to do about a process that does not support [LevelServed].
+const TooOldAdvice = "this version runs only beside 0.9.0 or later: upgrade all nodes to 0.9.0 and finalize first, " +
+	"or stop all nodes and front-ends, and upgrade them together"
+
+// Brings returns what l adds to the level before it, for an operator who decides whether to finalize an upgrade.
+func (l Level) Brings() string {
+	switch {
+	case l <= LevelServed:
+		return "serving users with this version"
+	case l > levelNewest:
+		return "a probe for tests of upgrades"
+	}
+	return "replies that are unread for everyone in a ticket or a small group conversation without a title; " +
+		"sealed secrets of authenticator apps and webhooks; pausing the webhooks and push subscriptions of a leaked auth secret; " +
+		"expiry of push subscriptions without a session"
+}
 
 // Require returns an error with the code [chat.Invalid] if l is below the level that a feature needs. The feature is a singular noun
 // phrase, such as "erasing a user".

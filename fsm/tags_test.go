@@ -38,13 +38,8 @@ func TestGoldenRaiseLevel(t *testing.T) {
 	}
 }
 
-// TestEveryLevelSaysWhatItBrings: somebody decides by it whether to go there.
-func TestEveryLevelSaysWhatItBrings(t *testing.T) {
-	for l := fsm.Level1; l <= fsm.LevelMax; l++ {
-		if l.Brings() == "" {
-			t.Errorf("level %d brings nothing", l)
-		}
-	}
+// TestNoTagIsAboveTheNewestLevel: no cluster could use such a command.
+func TestNoTagIsAboveTheNewestLevel(t *testing.T) {
 	for tag := range fsm.Tag(1000) {
 		if l := fsm.LevelOf(tag); l > fsm.LevelMax {
 			t.Errorf("tag %d came with level %d, and the newest is %d", tag, l, fsm.LevelMax)

@@ -68,7 +68,7 @@ func (n *Node) startAccountDuties() {
 		n.people.Run(ctx, func(g shard.GroupID) (usersearch.View, error) { return n.host.View(g) })
 	})
 	n.background("channel directory", n.channels.Run)
-	n.background("API key maintenance", n.accounts.KeepKeys)
+	n.whenServed("API key maintenance", n.accounts.KeepKeys)
 	n.background("default channels", func(ctx context.Context) { n.onboarding().Run(ctx, n.leaderJobs()) })
 	n.startResealing()
 	n.startEmailDuties()

@@ -7,8 +7,6 @@ import (
 	"testing"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
-	"github.com/chatnode/chatnode/fsm/meta"
 	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/internal/testkit/wait"
 	"github.com/chatnode/chatnode/shard"
@@ -61,29 +59,6 @@ func TestAddressOfAMember(t *testing.T) {
 	if n := (shard.Node{ID: "n2", Client: "h:1", Peer: "n2.invalid:1", State: shard.Active}); n.Check() != nil {
 		t.Error("no map may have the address of a node that has none")
 	}
-}
-
-// TestOlderCopyCannotTakeAnAddress proposes what release 0.4.0 proposes when it starts at a new address.
-func TestOlderCopyCannotTakeAnAddress(t *testing.T) {
-	t.Parallel()
-	c := valid(t)
-	c.Cluster.Groups, c.Cluster.Replicas = 1, 1
-	n1 := startsReady(t, c, Options{Bootstrap: true})
-	n2 := startsReady(t, joining(c, "n2", n1.JoinToken()), via(n1.Addresses().Peer))
-	wait.True(t, "n1 reaches n2", func() bool { return n1.pool.Up("n2") })
-	refused := func(id shard.NodeID) bool {
-		listed, _ := n1.router.Map().Node(id)
-		copied := *listed
-		copied.Peer, copied.Level = freeAddress(t), uint32(fsm.Level4)
-		answer := make(chan fsm.Result, 1)
-		n1.router.ServePropose(shard.Meta, fsm.Encode(nil, meta.UpdateNode{Node: copied}), func(res fsm.Result, _ error) { answer <- res })
-		return (<-answer).Code == chat.Forbidden // otherwise it has reached the Raft log
-	}
-	if !refused("n1") || !refused("n2") {
-		t.Error("the address of a running node's copy has reached the Raft log")
-	}
-	halt(t, n2)
-	wait.True(t, "a stopped node may move", func() bool { return !refused("n2") })
 }
 
 // A node must not mistake one of its own ports for a paused process at its previous peer address.

@@ -65,5 +65,5 @@ func (n *Node) startOffload() {
 			return n.uploads.service.OpenStored(ctx, f, false, 0, f.Size)
 		},
 	})
-	n.background("attachment offload", job.Run)
+	n.whenServed("attachment offload", job.Run)
 }

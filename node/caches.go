@@ -64,8 +64,7 @@ func (f *Frontend) refreshEraseSettings(ctx context.Context, old map[shard.NodeI
 		}
 		asking.Go(func() {
 			if status, err := f.pool.Status(ctx, n.ID); err == nil { // otherwise the next round asks again
-				// Release 0.4.0 and earlier do not report the setting, so the strictest value is assumed.
-				*s = eraseSetting{max(time.Duration(status.EraseWithinMS)*time.Millisecond, eraseWithinLeast), connection}
+				*s = eraseSetting{time.Duration(status.EraseWithinMS) * time.Millisecond, connection}
 			}
 		})
 	}

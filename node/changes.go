@@ -44,7 +44,7 @@ func (n *Node) startChangeJobs() error {
 	}
 	n.changes.webhooks = webhooks.NewSender(deps)
 	n.secrets.Follow(func(*auth.HS256) { n.changes.webhooks.SecretChanged() })
-	n.background("cluster webhooks", n.changes.webhooks.Run)
+	n.whenServed("cluster webhooks", n.changes.webhooks.Run)
 	n.background("change index trimmer", changestream.Trimmer{Host: jobs, Keep: n.cfg.Changes.Keep}.Run)
 	return nil
 }

@@ -203,7 +203,7 @@ func (n *base) handler(
 		"/healthz":          http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { answerText(w, http.StatusOK, "ok") }),
 		"/readyz":           http.HandlerFunc(n.serveReady),
 	} {
-		routes = append(routes, api.Route{Methods: api.ReadMethods(), Path: path, Rule: authz.Anyone, Handler: h, Always: true})
+		routes = append(routes, api.Route{Methods: api.ReadMethods(), Path: path, Rule: authz.Anyone, Handler: h, Always: true, AnyLevel: true})
 	}
 	nodes := frontends.StoreNodes{Map: n.view.Map, URL: n.addrs.socketOf, Available: n.offered}
 	failover := &frontends.Pages{Own: &pages.Cluster, Nodes: nodes.All, Frontends: operators.Frontends, RoundTrip: n.router.RoundTrip()}

@@ -93,7 +93,8 @@ func (f *Frontend) start(ctx context.Context) error {
 		return err
 	}
 	f.routes = append(f.routes, api.Route{
-		Methods: []string{http.MethodPost}, Path: frontends.MovedPath, Rule: authz.Anyone, Handler: http.HandlerFunc(f.serveMoved), Always: true,
+		Methods: []string{http.MethodPost}, Path: frontends.MovedPath, Rule: authz.Anyone, Handler: http.HandlerFunc(f.serveMoved),
+		Always: true, AnyLevel: true,
 	})
 	if err := f.startClientServer(ctx, bound.client, f.pool.Feed, admin.Deps{
 		Clock:   f.clock,
@@ -139,7 +140,7 @@ func (f *Frontend) openDir() (err error) {
 func (f *Frontend) attach(ctx context.Context) (err error) {
 	id := peer.Identity{
 		Clock: f.clock,
-		Self:  f.self, Wire: uint32(fsm.LevelMax), Frontend: true, Prover: f.secrets.Prover,
+		Self:  f.self, Frontend: true, Prover: f.secrets.Prover,
 		Cluster: func() string { return f.cluster }, Epoch: func() uint64 { return f.attached.Epoch() },
 	}
 	f.attached, err = membership.Attach(ctx, membership.Deps{

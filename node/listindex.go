@@ -20,7 +20,7 @@ func (n *Node) startListIndex() {
 		Groups: n.host.Groups, WaitApplied: n.host.WaitApplied, ConfirmLeader: n.host.ReadIndexAsync,
 	})
 	n.metrics.RegisterListIndex(n.listIndex.Stats)
-	n.background("list index", n.listIndex.Run)
+	n.whenServed("list index", n.listIndex.Run)
 }
 
 // followByIndex returns what live conversation lists need in order to use list indexes.

@@ -8,7 +8,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/permanent"
 	"github.com/chatnode/chatnode/internal/wake"
@@ -132,7 +131,6 @@ func New(ctx context.Context, cfg Config, how Options, log *slog.Logger) (*Node,
 		return nil, permanent.Transient(damageError(failed, restartAdvice))
 	}
 	n = newNode(cfg, how, log)
-	// The tests of released versions match "copied anew".
 	n.log.Warn("discarded the corrupt stores; their data is being re-replicated from the other nodes", "file", store.DamagedPlace(failed))
 	if err := n.start(ctx); err != nil {
 		return nil, n.abort(ctx, err)
@@ -321,8 +319,8 @@ func (h guarded) Propose(g shard.GroupID, cmd []byte, done func(fsm.Result, erro
 		done(fsm.Result{}, errDiskFull)
 		return
 	}
-	if g == shard.Meta && h.agent.FromOlderCopy(cmd) {
-		done(fsm.Refuse(chat.Forbidden, "this node is already running at another address, and this data directory is a copy: stop this process"), nil)
+	if h.awaitsRaise(g, cmd) {
+		done(fsm.Result{}, errNotRaised)
 		return
 	}
 	if done = h.limit.Admit(g, cmd, done); done == nil {

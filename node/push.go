@@ -49,7 +49,7 @@ func (n *Node) startPush() error {
 	deps.Sender, deps.Post = senders, senders.Post
 	n.push = push.New(n.cfg.Push, deps)
 	n.push.RegisterMetrics(n.metrics)
-	n.background("push", n.push.Run)
+	n.whenServed("push", n.push.Run)
 	return nil
 }
 
@@ -60,10 +60,10 @@ func (n *Node) startEmailNotices() {
 	switch {
 	case n.cfg.Email.NoticeDelay == 0 || n.awaitsPushResume():
 	case n.mailer == nil:
-		n.background("email notices", func(ctx context.Context) { push.WarnWithoutEmail(ctx, n.pushDeps()) })
+		n.whenServed("email notices", func(ctx context.Context) { push.WarnWithoutEmail(ctx, n.pushDeps()) })
 	default:
 		n.emailNotices = push.NewEmail(n.cfg.Push, n.pushDeps(), push.EmailDeps{Mailer: n.mailer, Delay: n.cfg.Email.NoticeDelay, Secret: n.secrets.Signer})
-		n.background("email notices", n.emailNotices.Run)
+		n.whenServed("email notices", n.emailNotices.Run)
 	}
 	n.emailNotices.RegisterEmailMetrics(n.metrics)
 }

@@ -7,7 +7,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/node/admin"
 	"github.com/chatnode/chatnode/node/membership"
@@ -26,8 +25,7 @@ func (n *base) Ready() bool {
 	return n.ready.Load() && !n.stopping.Load() && !n.draining.Load() && n.view.Reaches() && n.sendsAway() == nil
 }
 
-// serveReady serves the readiness probe. With the parameter caught_up, a node must also pass its [catchUpProbe]. That is a parameter
-// instead of a route because earlier releases ignore it, so their pods still become ready after a rollback.
+// serveReady serves the readiness probe. With the parameter caught_up, a node must also pass its [catchUpProbe].
 func (n *base) serveReady(w http.ResponseWriter, r *http.Request) {
 	var behind error
 	ready := n.Ready()
@@ -56,6 +54,8 @@ func (n *base) whyNotReady() string {
 		return "stopping"
 	case n.draining.Load():
 		return "draining"
+	case n.AwaitsUpgrade():
+		return "the cluster's feature level is too low for this version: run chatnode upgrade --finalize"
 	case !n.ready.Load() && n.view.Serves():
 		return "comparing the clock with the other nodes"
 	}
@@ -124,6 +124,14 @@ func (n *base) becomeReady() {
 // awaitService waits until the process has a placement map and knows the Raft leaders. A missing quorum is not an
 // error: after serviceTimeout the start completes, and the process becomes ready later.
 func (n *base) awaitService(ctx context.Context) error {
+	if n.AwaitsUpgrade() {
+		n.log.Warn("the cluster's feature level is too low for this version, so this process serves no users", "feature_level", n.router.Level(),
+			"advice", "upgrade no further nodes while others serve users; take a backup and run chatnode upgrade --finalize, "+
+				"or reinstall the previous version (docs/operations/upgrade.md)")
+		n.background("missing members", n.view.TellMissing)
+		n.whenServed("readiness", n.awaitQuorum)
+		return nil
+	}
 	limited, cancel := context.WithTimeout(ctx, serviceTimeout)
 	defer cancel()
 	for {
@@ -158,7 +166,7 @@ func (n *Node) awaitLevel(ctx context.Context, cluster membership.Membership) er
 		return nil
 	}
 	id, _ := n.dir.Identity()
-	outdated := func() bool { return n.agent.Map() == nil || max(n.router.Level(), fsm.Level1) < id.Level }
+	outdated := func() bool { return n.agent.Map() == nil || n.router.Level() < id.Level }
 	if outdated() {
 		n.waitFor("this node has lost its placement map, and is waiting for the meta group to restore it", nil)
 		n.log.Warn("waiting for a current placement map before serving clients", "advice", "start the other nodes, and pass their addresses with --peer")

@@ -168,7 +168,7 @@ func (n *base) startFollows(local *fanout.Moves) {
 func (n *Node) identity() peer.Identity {
 	return peer.Identity{
 		Clock: n.clock,
-		Self:  n.self, Cluster: func() string { return n.cluster }, Epoch: n.agent.Epoch, Wire: uint32(fsm.LevelMax),
+		Self:  n.self, Cluster: func() string { return n.cluster }, Epoch: n.agent.Epoch,
 		Secret: n.secrets.KeyID, Prover: n.secrets.Prover,
 	}
 }

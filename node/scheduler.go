@@ -21,5 +21,5 @@ func (n *Node) startScheduler() {
 			return n.push.NotifyScheduled(ctx, g, u, item)
 		},
 	}
-	n.background("scheduled messages", job.Run)
+	n.whenServed("scheduled messages", job.Run)
 }

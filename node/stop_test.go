@@ -16,7 +16,6 @@ import (
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/internal/testkit/wait"
 	"github.com/chatnode/chatnode/node/datadir"
@@ -134,7 +133,7 @@ func TestServingComesWithTheQuorum(t *testing.T) {
 		t.Fatal("it serves without a map")
 	default:
 	}
-	if err := n.found(t.Context(), &datadir.Plan{Cluster: n.cluster, Level: fsm.Level1, Groups: 1, Token: strings.Repeat("t", datadir.JoinTokenMin)}); err != nil {
+	if err := n.found(t.Context(), &datadir.Plan{Cluster: n.cluster, Groups: 1, Token: strings.Repeat("t", datadir.JoinTokenMin)}); err != nil {
 		t.Fatal(err)
 	}
 	n.background("agent", n.agent.Run)

@@ -18,7 +18,7 @@ func (n *Node) startResealing() {
 	job := &reseal.Job{Host: n.leaderJobs(), Secret: n.secrets.Signer, Agreed: n.peersAcceptSecret}
 	job.Rotating = func() bool { return len(n.secrets.KeyIDs()) > 1 }
 	n.resealing.Store(job)
-	n.background("stored secrets", job.Run)
+	n.whenServed("stored secrets", job.Run)
 }
 
 // peersAcceptSecret reports whether every node that responds accepts this node's signing secret.

@@ -50,7 +50,7 @@ type NodeStatus struct {
 	Stopping bool   `json:"stopping,omitempty"` // it hands its leaderships over and wants no other
 	Trust    uint64 `json:"trust,omitempty"`    // the version of the map's trust that it has followed
 
-	CopiesMax int `json:"copies_max,omitempty"` // snapshots that it receives at once; 0 for an older release, which receives one
+	CopiesMax int `json:"copies_max,omitempty"` // snapshots that it receives at once
 
 	Moves []MoveStatus `json:"moves,omitempty"` // of slots from the groups that it leads
 
@@ -72,7 +72,7 @@ type NodeStatus struct {
 	Erasures  uint64 `json:"erasures,omitempty"`   // deleted messages whose texts may still be in files
 	ErasureMS int64  `json:"erasure_ms,omitempty"` // how long ago the first of them was deleted
 
-	EraseWithinMS int64 `json:"erase_within_ms,omitempty"` // storage.erase_within; 0 if the node is too old to report it
+	EraseWithinMS int64 `json:"erase_within_ms,omitempty"` // storage.erase_within
 	IndexAtRisk   bool  `json:"index_at_risk,omitempty"`   // the search index is too far behind to meet that deadline safely
 
 	LateJobs []string `json:"late_jobs,omitempty"` // background jobs that exceed the CPU budget in order to meet a deadline
@@ -127,9 +127,8 @@ type Divergence struct {
 // Rejection is a process that a node did not admit, because it ran on a copy of a data directory.
 type Rejection struct {
 	Node     NodeID `json:"node"`               // whose directory was copied
-	Peer     string `json:"peer,omitempty"`     // the process's peer address; "" for release 0.4.0 and earlier
+	Peer     string `json:"peer,omitempty"`     // the process's peer address
 	Outdated bool   `json:"outdated,omitempty"` // the copy lacks what the node has written since
-	Running  bool   `json:"running,omitempty"`  // its release does not stop when it is rejected, and it keeps connecting
 }
 
 // LateRequests counts the late requests that a node has recently stopped as a leader.

@@ -117,9 +117,9 @@ func (c Config) needs() needs {
 	return n
 }
 
-// workload returns the configuration of the clients, and the features that it omits because the cluster's feature level is too low.
-func (c Config) workload(level int) (w workload.Config, omitted []workload.Feature) {
-	w = workload.DefaultConfig()
+// workload returns the configuration of the clients.
+func (c Config) workload() workload.Config {
+	w := workload.DefaultConfig()
 	w.OldNodes = c.OldBinary != ""
 	w.Seed, w.Load, w.Liveness, w.EraseWithin, w.Logger = c.Seed, c.Load, c.Liveness, eraseWithin, c.Logger
 	w.Clients, w.Conversations, w.Guests, w.Rate, w.TextBytesMax = c.Clients, c.Conversations, c.Guests, c.Rate, c.TextBytesMax
@@ -127,12 +127,7 @@ func (c Config) workload(level int) (w workload.Config, omitted []workload.Featu
 	if !c.Changes {
 		w.Features = without(w.Features, workload.Changes)
 	}
-	for _, f := range w.Features {
-		if f.Level() > level {
-			w.Features, omitted = without(w.Features, f), append(omitted, f)
-		}
-	}
-	return w, omitted
+	return w
 }
 
 // onlyBetweenNodes reports whether the faults can delay a request only after a node has received it. Only then does a client need no

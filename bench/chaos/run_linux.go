@@ -48,10 +48,9 @@ type Result struct {
 
 	Changes *consumer.Stats `json:"changes,omitempty"`
 
-	// The cluster's feature level at the start and at the end, and the parts of the workload that the first does not support.
-	Level      int                `json:"level,omitempty"`
-	FinalLevel int                `json:"final_level,omitempty"`
-	Omitted    []workload.Feature `json:"omitted,omitempty"`
+	// The cluster's feature level at the start and at the end.
+	Level      int `json:"level,omitempty"`
+	FinalLevel int `json:"final_level,omitempty"`
 }
 
 // ErrMeans says that the machine lacks what a chosen fault needs.
@@ -141,8 +140,8 @@ func (r *running) run(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("read the feature level: %w", err)
 	}
-	load, omitted := r.cfg.workload(status.Level)
-	r.res.Level, r.res.Omitted = status.Level, omitted
+	load := r.cfg.workload()
+	r.res.Level = status.Level
 	if r.l, err = workload.Start(setup, load, r.c.forWorkload(), r.rec); err != nil {
 		return fmt.Errorf("set up the load: %w", err)
 	}

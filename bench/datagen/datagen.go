@@ -35,8 +35,8 @@ func Generate(ctx context.Context, dir string, set dataset.Set, texts []string, 
 	if err := set.Validate(); err != nil {
 		return err
 	}
-	if set.Level < int(fsm.Level5) || set.Level > int(fsm.LevelMax) {
-		return fmt.Errorf("level: %d must be between %d and %d", set.Level, fsm.Level5, fsm.LevelMax)
+	if set.Level < int(fsm.LevelServed) || set.Level > int(fsm.LevelMax) {
+		return fmt.Errorf("level: %d must be between %d and %d", set.Level, fsm.LevelServed, fsm.LevelMax)
 	}
 	src := &source{Set: set, texts: texts, scratch: filepath.Join(dir, "generating"), progress: progress, lengths: lengths(set)}
 	built, err := rebuild.Build(ctx, src, rebuild.Options{DataDir: dir, Node: dataset.Node, Serial: true, Logger: slog.New(slog.DiscardHandler)})

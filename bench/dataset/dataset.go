@@ -37,9 +37,9 @@ type Set struct {
 	Cluster       string `json:"cluster"` // its ID, which push.resume needs, because the cluster counts as restored
 }
 
-// Default returns the size that the published figures use. Its feature level is that of 0.5.0, so that this release can be the baseline.
+// Default returns the size that the published figures use. Its feature level is that of 0.9.0, so that this release can be the baseline.
 func Default() Set {
-	return Set{Messages: 20_000_000, Characters: 100, Conversations: 1_000_000, Accounts: 500_000, Groups: 8, Years: 5, Level: 5, Seed: 1}
+	return Set{Messages: 20_000_000, Characters: 100, Conversations: 1_000_000, Accounts: 500_000, Groups: 8, Years: 5, Level: 9, Seed: 1}
 }
 
 // Validate reports every fault at once.

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/bench/workload"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/testkit/check"
 	"github.com/chatnode/chatnode/shard/store"
@@ -72,13 +71,12 @@ func (r *run) countCopies(p *place) (stop func()) {
 	})
 }
 
-// addCopies adds the fault "copy" to the plans whose feature level sends table files.
+// addCopies adds the fault "copy" to the plans that can send table files.
 func (p *plan) addCopies(ownFaults bool) {
-	if ownFaults && p.level == fsm.LevelMax && p.nodes > 1 && !p.beyondModel && p.logStore == "segment" {
+	if ownFaults && p.nodes > 1 && !p.beyondModel && p.logStore == "segment" {
 		p.faults = append(p.faults, named("copy")...)
 	}
 	if p.needs(tableCopies) {
-		p.level = fsm.LevelMax
 		if !slices.Contains(p.features, workload.Amend) {
 			p.features = append(p.features, workload.Amend)
 		}

@@ -17,15 +17,13 @@ import (
 	"github.com/chatnode/chatnode/test/sim/simdisk"
 )
 
-// addListIndex makes the cluster use the list index: from the start, or once a fault has finalized the upgrade or added a node.
+// addListIndex makes the cluster use the list index: from the start, or once a fault has added a node.
 func (p *plan) addListIndex(ownFaults bool) {
 	rnd := rand.New(rand.NewPCG(p.seed, 7))
 	p.listIndexNodes = 1
 	switch {
 	case !ownFaults || p.beyondModel:
 		p.level = fsm.LevelMax
-	case p.level < fsm.Level6:
-		p.faults = append(p.faults, named("finalize")...)
 	case p.nodes > 1 && rnd.IntN(3) == 0:
 		p.listIndexNodes, p.faults = p.nodes+1, append(p.faults, named("membership")...)
 	}

@@ -67,15 +67,12 @@ func newPlan(seed uint64, only []fault, listIndex bool) plan {
 	rnd := rand.New(rand.NewPCG(seed, 1))
 	p := plan{
 		seed: seed, nodes: pick(rnd, 3, 3, 3, 3, 3, 3, 4, 5), frontends: pick(rnd, 0, 0, 0, 1, 2), groups: pick(rnd, 1, 2, 2, 3),
-		zones: rnd.IntN(2) == 0, tls: seed%10 == 9, logStore: "segment", level: pick(rnd, fsm.Level5, fsm.LevelMax, fsm.LevelMax),
+		zones: rnd.IntN(2) == 0, tls: seed%10 == 9, logStore: "segment", level: pick(rnd, fsm.LevelServed, fsm.LevelMax, fsm.LevelMax),
 		electionTimeouts: []time.Duration{time.Second},
 		features:         subset(rnd, workload.Features(), pick(rnd, 0.2, 0.4)),
 		faults:           subset(rnd, slices.DeleteFunc(faults(), func(f fault) bool { return f.needs&(tableCopies|regions) != 0 }), pick(rnd, 0.15, 0.3, 0.6)),
 		duration:         60 * time.Second, gap: pick(rnd, 150*time.Millisecond, 250*time.Millisecond, 600*time.Millisecond),
 		beyondModel: seed%4 == 0,
-	}
-	if p.level == fsm.LevelMax && seed%4 == 1 {
-		p.level = fsm.Level6
 	}
 	p.patience = p.gap.Seconds() * pick(rnd, 0.5, 0.75, 1.25) // about two faults are active at a time, so the cluster also makes progress
 	if rnd.IntN(8) == 0 {
@@ -109,7 +106,6 @@ func newPlan(seed uint64, only []fault, listIndex bool) plan {
 	}
 	p.addCopies(len(only) == 0)
 	p.addRegions(len(only) == 0)
-	p.features = slices.DeleteFunc(p.features, func(f workload.Feature) bool { return f.Level() > int(p.level) })
 	p.addSizesAndServices()
 	return p
 }
@@ -165,10 +161,10 @@ func (p *plan) scaled(limit time.Duration) time.Duration {
 	return time.Duration(float64(limit) * slices.Max(p.electionTimeouts).Seconds())
 }
 
-// addScheduled adds scheduled messages to the workload, and raises the feature level for them.
+// addScheduled adds scheduled messages to the workload.
 func (p *plan) addScheduled() {
 	if !p.beyondModel && !slices.Contains(p.features, workload.Scheduled) {
-		p.level, p.features = fsm.LevelMax, append(p.features, workload.Scheduled)
+		p.features = append(p.features, workload.Scheduled)
 	}
 }
 

@@ -40,24 +40,6 @@ func Features() []Feature {
 	}
 }
 
-// Level returns the lowest feature level at which a cluster supports every request of the feature.
-func (f Feature) Level() int {
-	switch f {
-	case Scheduled:
-		return 6
-	case Amend, Erasure, Pairs: // several reactions per user, and protection against late requests
-		return 5
-	case Bans, Changes:
-		return 4
-	case Files:
-		return 3
-	case Accounts, Feeds, Joiners, Retention, Search, Sleepers:
-		return 2
-	default:
-		return 1
-	}
-}
-
 // Config describes a workload. Start from [DefaultConfig].
 type Config struct {
 	Seed     uint64

@@ -245,10 +245,6 @@ func tellRun(w io.Writer, res chaos.Result) error {
 		_, err2 := fmt.Fprintf(w, "  the feature level was raised from %d to %d\n", res.Level, res.FinalLevel)
 		err = errors.Join(err, err2)
 	}
-	if len(res.Omitted) > 0 {
-		_, err2 := fmt.Fprintf(w, "  not tested, because the cluster started at feature level %d: %v\n", res.Level, res.Omitted)
-		err = errors.Join(err, err2)
-	}
 	if c := res.Changes; c != nil {
 		_, err2 := fmt.Fprintf(w, "  change stream: %d entries, %d Merkle roots reproduced, consumer killed %d times\n", c.Entries, c.Roots, c.Kills)
 		err = errors.Join(err, err2)

@@ -145,10 +145,8 @@ func (c *Clock) WasBehind() bool {
 
 // Reading is the time that a node reports to its peers. Its fields are Unix times.
 type Reading struct {
-	SystemMS  int64 `json:"system_ms"`
-	TrustedMS int64 `json:"trusted_ms,omitempty"` // 0 while the node does not know the time
-
-	// Release 0.5.0 does not send these fields.
+	SystemMS   int64 `json:"system_ms"`
+	TrustedMS  int64 `json:"trusted_ms,omitempty"` // 0 while the node does not know the time
 	AgreedMS   int64 `json:"agreed_ms,omitempty"`
 	Unverified bool  `json:"unverified,omitempty"`
 	MayBeStale bool  `json:"may_be_stale,omitempty"`

@@ -23,7 +23,6 @@ const (
 type machine struct {
 	t      *testing.T
 	voters []*machine
-	old    bool        // its release does not compare clocks
 	silent atomic.Bool // requests to it time out
 	wrong  atomic.Int64
 	cut    atomic.Bool           // no other machine can reach it
@@ -59,9 +58,6 @@ func (m *machine) respond(ctx context.Context) (Reading, error) {
 	if m.silent.Load() {
 		<-ctx.Done()
 		return Reading{}, ctx.Err()
-	}
-	if m.old {
-		return Reading{}, errors.ErrUnsupported
 	}
 	if c := m.clock.Load(); c != nil && !m.cut.Load() {
 		return c.Reading(), nil
@@ -278,18 +274,6 @@ func TestReturnAfterALongOutage(t *testing.T) {
 		for _, m := range all {
 			m.want(0, 0)
 		}
-	})
-}
-
-func TestOldReleasesDoNotVote(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		all := newCluster(t, 3)
-		all[1].old, all[2].old = true, true
-		all[0].start()
-		synctest.Wait()
-		all[0].wantStatus(Status{}, false)
-		all[0].set(years)
-		all[0].want(years, 0)
 	})
 }
 

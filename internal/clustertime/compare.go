@@ -2,7 +2,6 @@ package clustertime
 
 import (
 	"context"
-	"errors"
 	"log/slog"
 	"sync"
 	"time"
@@ -19,7 +18,7 @@ const (
 	saveInterval    = time.Minute
 )
 
-// Peer asks another node for its [Reading]. It returns [errors.ErrUnsupported] if that node's release does not compare clocks.
+// Peer asks another node for its [Reading].
 type Peer func(context.Context) (Reading, error)
 
 // Deps connects a clock to its cluster.
@@ -85,11 +84,9 @@ func (c *Clock) compare(ctx context.Context, d Deps) (out comparison) {
 			atMS := monoMS(sent.Add(took / 2))
 			mu.Lock()
 			defer mu.Unlock()
-			switch {
-			case errors.Is(err, errors.ErrUnsupported):
-			case err != nil, took > askTimeout: // this process may have been paused
+			if err != nil || took > askTimeout { // this process may have been paused
 				out.silent++
-			default:
+			} else {
 				out.peers = append(out.peers, r.opinion(atMS))
 			}
 		})

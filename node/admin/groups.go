@@ -142,11 +142,6 @@ func (a *admin) founders(ctx context.Context, m *shard.Map, count int) ([][]shar
 		return nil, chat.E("add groups", chat.Invalid, fmt.Sprintf(
 			"cannot add %d Raft groups: the maximum is %d, and the cluster already has %d", count, shard.GroupsMax, have), nil)
 	}
-	if len(m.Groups)-1+count > shard.GroupsBeforeLevel6 {
-		if err := fsm.Level(m.Level).Require(fsm.Level6, "add groups", "a cluster of more than 256 Raft groups"); err != nil {
-			return nil, err
-		}
-	}
 	return placement.Founders(viewOf(m, a.ask(ctx, m)), a.rules(), count)
 }
 

@@ -37,7 +37,7 @@ func MetricsRoute(d Deps, metrics http.Handler) api.Route {
 		}
 		return guarded(w, r)
 	})
-	return api.Route{Methods: api.ReadMethods(), Path: MetricsPath, Rule: rule, Handler: handler, Always: true}
+	return api.Route{Methods: api.ReadMethods(), Path: MetricsPath, Rule: rule, Handler: handler, Always: true, AnyLevel: true}
 }
 
 // isLocal reports whether a request began on this machine. A reverse proxy on this machine connects from a loopback address too, and may

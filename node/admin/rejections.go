@@ -19,9 +19,6 @@ func (r *ClusterReport) addRejections(answers map[shard.NodeID]answer) {
 			}
 			told = append(told, c)
 			switch {
-			case c.Running:
-				r.worsen(Degraded, "a second process, of release 0.4.0 or earlier, runs on a copy of the data directory of node %s: stop it", c.Node)
-			case c.Peer == "": // that process has been stopped
 			case c.Outdated && !r.Nodes[i].Reachable:
 				r.Nodes[i].Outdated = true
 				r.worsen(Degraded, "node %s was started at %s from an outdated copy of its data directory, and was rejected", c.Node, c.Peer)

@@ -17,7 +17,6 @@ func TestRejectedCopies(t *testing.T) {
 		{shard.Rejection{Node: "c", Peer: "h:9"}, true, 0, 1, "node c was started at h:9"},
 		{shard.Rejection{Node: "c", Peer: "h:9", Outdated: true}, true, 0, 1, "do not start it again"},
 		{shard.Rejection{Node: "c", Peer: "h:9", Outdated: true}, false, 1, 0, "from an outdated copy"},
-		{shard.Rejection{Node: "c", Running: true}, true, 1, 0, "a second process"},
 		{shard.Rejection{Node: "removed", Peer: "h:9"}, true, 0, 0, ""},
 	} {
 		r := ClusterReport{Health: Healthy, Nodes: []NodeReport{{Node: "a"}, {Node: "b"}, {Node: "c", Reachable: tt.reachable}}}

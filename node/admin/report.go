@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/node/frontends"
 	"github.com/chatnode/chatnode/service/webhooks"
 	"github.com/chatnode/chatnode/shard"
@@ -171,6 +170,7 @@ func merge(m *shard.Map, from shard.NodeID, wanted int, answers map[shard.NodeID
 		out.addDiverged(n.Node, answers[n.Node].status.Diverged)
 		out.Nodes = append(out.Nodes, n)
 	}
+	out.addServedLevel()
 	out.addCopies()
 	out.addPartialFailures(answers)
 	out.addStalled(viewOf(m, answers))
@@ -296,9 +296,6 @@ func nodeReport(n *shard.Node, a answer) NodeReport {
 	return out
 }
 
-// levelOf is the level of a replica: a version that does not tell it knows the first only.
-func levelOf(s *shard.GroupStatus) uint32 { return max(s.Level, uint32(fsm.Level1)) }
-
 func groupReport(g *shard.Group, slots int, answers map[shard.NodeID]answer) GroupReport {
 	out := GroupReport{Group: g.ID, Slots: slots, Replicas: []ReplicaReport{}}
 	var commit uint64
@@ -323,7 +320,7 @@ func groupReport(g *shard.Group, slots int, answers map[shard.NodeID]answer) Gro
 			// Of two that say they lead, the one of the later term does. It goes on
 			// serving while its members change.
 			if (s.Leads || s.Changing) && s.Term >= out.Term {
-				out.Leader, out.Term, out.Last, out.Applied, out.Level, voters = id, s.Term, s.Last, s.Applied, levelOf(s), s.Voters
+				out.Leader, out.Term, out.Last, out.Applied, out.Level, voters = id, s.Term, s.Last, s.Applied, s.Level, s.Voters
 			}
 		}
 		commit, out.Bytes = max(commit, r.Commit), max(out.Bytes, r.Bytes)

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/shard"
 )
 
@@ -14,7 +15,7 @@ func status(id shard.NodeID, groups ...shard.GroupStatus) answer {
 
 func testMap(t *testing.T, nodes ...shard.NodeID) *shard.Map {
 	t.Helper()
-	m := shard.Map{Cluster: "c", Epoch: 7, Level: 1, Groups: []shard.Group{
+	m := shard.Map{Cluster: "c", Epoch: 7, Level: uint32(fsm.LevelMax), Groups: []shard.Group{
 		{ID: 0, Epoch: 1, Replicas: nodes}, {ID: 1, Epoch: 1, Replicas: nodes},
 	}}
 	for _, id := range nodes {

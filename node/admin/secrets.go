@@ -25,7 +25,7 @@ type signer struct {
 
 // compareSecrets reports processes that sign tokens with different secrets. If one process rejects another's tokens,
 // the cluster is reported as degraded. Otherwise a secret rotation is in progress, and the report contains only a hint.
-// Processes that run older releases report no key IDs and are skipped.
+// An unreachable node has no key IDs, and is skipped.
 func (r *ClusterReport) compareSecrets() {
 	var all []signer
 	for _, n := range r.Nodes {

@@ -11,11 +11,11 @@ import (
 func TestStatusOfSlots(t *testing.T) {
 	one := []shard.NodeID{"a"}
 	report := func(change func(*shard.Map, *shard.NodeStatus)) ClusterReport {
-		m := shard.Map{Cluster: "c", Epoch: 9, Level: 3, Nodes: []shard.Node{{ID: "a", Client: "h:1", Peer: "h:2", State: shard.Active}}}
+		m := shard.Map{Cluster: "c", Epoch: 9, Level: 10, Nodes: []shard.Node{{ID: "a", Client: "h:1", Peer: "h:2", State: shard.Active}}}
 		a := status("a")
 		for g := range shard.GroupID(3) {
 			m.Groups = append(m.Groups, shard.Group{ID: g, Epoch: 1, Replicas: one})
-			a.status.Groups = append(a.status.Groups, shard.GroupStatus{Group: g, Leads: true, Level: 3, Voters: one})
+			a.status.Groups = append(a.status.Groups, shard.GroupStatus{Group: g, Leads: true, Level: 10, Voters: one})
 		}
 		change(&m, &a.status)
 		whole, err := shard.New(m, shard.Spread(2))
@@ -28,7 +28,7 @@ func TestStatusOfSlots(t *testing.T) {
 		return r
 	}
 	hot := func(rate float64) shard.Load {
-		return shard.Load{Rates: []float64{0, rate + 100, 100}, Hot: []shard.SlotRate{{Slot: 7, Rate: rate}}}
+		return shard.Load{Groups: []shard.GroupLoad{{Group: 1, Rate: rate + 100}, {Group: 2, Rate: 100}}, Hot: []shard.SlotRate{{Slot: 7, Rate: rate}}}
 	}
 	for want, change := range map[string]func(*shard.Map, *shard.NodeStatus){
 		"":                        func(_ *shard.Map, s *shard.NodeStatus) { s.Load = hot(200) },

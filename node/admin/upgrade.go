@@ -35,10 +35,14 @@ func upgradeOf(m *shard.Map, answers map[shard.NodeID]answer, fronts []frontends
 	if u.To == 0 {
 		return u
 	}
-	for l := fsm.Level(m.Level) + 1; l <= min(fsm.Level(u.To), fsm.LevelMax); l++ {
+	u.Missing = missing(m, answers, fronts, u.To)
+	const served = uint32(fsm.LevelServed)
+	if m.Level < served && len(u.Missing) > 0 { // a rolling upgrade has begun although the previous one was never finalized
+		u.To, u.Missing = served, missing(m, answers, fronts, served)
+	}
+	for l := max(fsm.Level(m.Level)+1, fsm.LevelServed); l <= min(fsm.Level(u.To), fsm.LevelMax); l++ {
 		u.Brings = append(u.Brings, fmt.Sprintf("level %d: %s", l, l.Brings()))
 	}
-	u.Missing = missing(m, answers, fronts, u.To)
 	return u
 }
 
@@ -55,9 +59,10 @@ func missing(m *shard.Map, answers map[shard.NodeID]answer, fronts []frontends.F
 			out = append(out, fmt.Sprintf("node %s is being removed: wait until chatnode nodes no longer lists it", id))
 		case a.err != nil || a.status.Node != id:
 			out = append(out, fmt.Sprintf("node %s is unreachable: start it with a version that supports feature level %d, "+
-				"or remove it (chatnode remove %s)", id, to, id))
+				"or remove it (chatnode nodes remove %s)", id, to, id))
 		case a.status.Level < to:
-			out = append(out, fmt.Sprintf("node %s supports only feature level %d: upgrade it, or remove it (chatnode remove %s)", id, a.status.Level, id))
+			out = append(out, fmt.Sprintf("node %s supports only feature level %d: upgrade it, or remove it (chatnode nodes remove %s)",
+				id, a.status.Level, id))
 		}
 	}
 	for _, f := range fronts {
@@ -65,7 +70,33 @@ func missing(m *shard.Map, answers map[shard.NodeID]answer, fronts []frontends.F
 			out = append(out, fmt.Sprintf("front-end %s supports only feature level %d: upgrade it or stop it", f.ID, f.Level))
 		}
 	}
+	// A Raft group is not raised during a slot move, and takes no writes between the cluster's raise to the served level and its own.
+	switch moving := len(m.Moves) > 0 || m.Balance.Wanted; {
+	case !moving || fsm.Level(m.Level) >= fsm.LevelServed:
+	case m.MovesPaused:
+		out = append(out, "slot moves are paused: run chatnode groups resume or chatnode groups cancel, and wait until they have ended")
+	default:
+		out = append(out, "slots are moving: wait until chatnode groups shows no more moves, or run chatnode groups cancel")
+	}
 	return out
+}
+
+// addServedLevel reports a cluster whose level is too low for this version. Nodes of the previous release go on serving it.
+func (r *ClusterReport) addServedLevel() {
+	if fsm.Level(r.Level) >= fsm.LevelServed {
+		return
+	}
+	health := Down
+	for _, n := range r.Nodes {
+		switch level := fsm.Level(n.Level); {
+		case !n.Reachable:
+		case level == fsm.LevelServed:
+			health = Degraded
+		case level < fsm.LevelServed:
+			r.worsen(Degraded, "node %s runs chatnode %s, but %s", n.Node, n.Version, fsm.TooOldAdvice)
+		}
+	}
+	r.worsen(health, "the cluster uses feature level %d, so nodes of this version serve no users: take a backup, and run chatnode upgrade --finalize", r.Level)
 }
 
 // hints returns optional suggestions about versions and feature levels. They do not affect the cluster's health.
@@ -158,7 +189,7 @@ func (a *admin) awaitLevel(ctx context.Context, level uint32) {
 		for _, s := range a.ask(ctx, m) {
 			there = there && (s.err != nil || s.status.Epoch >= m.Epoch)
 			for i := range s.status.Groups {
-				there = there && levelOf(&s.status.Groups[i]) >= level
+				there = there && s.status.Groups[i].Level >= level
 			}
 		}
 		if there || !mono.Sleep(ctx, levelPoll) {

@@ -66,12 +66,8 @@ func (r *ClusterReport) addZones(v *placement.View, rules placement.Rules) {
 			continue
 		}
 		r.Survives.MisplacedGroups = append(r.Survives.MisplacedGroups, g)
-		text := fmt.Sprintf("Raft group %d would stop if zone %s failed, because that zone holds at least half of its voters", g, e.Zone)
-		if placement.Upgrading(v.Map) { // the next node is restarted only once the cluster is healthy
-			r.Hints = append(r.Hints, text+": upgrade the remaining nodes, and the cluster corrects this")
-		} else {
-			r.worsen(Degraded, "%s: keep all nodes running while the cluster moves its replicas", text)
-		}
+		r.worsen(Degraded, "Raft group %d would stop if zone %s failed, because that zone holds at least half of its voters: "+
+			"keep all nodes running while the cluster moves its replicas", g, e.Zone)
 	}
 	r.Hints = append(r.Hints, r.zoneHints(rules.Replicas, unavoidable)...)
 }

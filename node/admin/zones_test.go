@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/placement"
 )
@@ -13,7 +14,7 @@ import (
 // zoneCase is a cluster with a meta group and one other. A node's zone is the first letter of its ID, and "x" is none.
 type zoneCase struct {
 	name, nodes, meta, conv string
-	down, full, old         shard.NodeID
+	down, full              shard.NodeID
 
 	health   Health
 	survives string
@@ -28,13 +29,10 @@ func (c zoneCase) report(t *testing.T) ClusterReport {
 		}
 		return all
 	}
-	draft := shard.Map{Cluster: "c", Epoch: 1, Level: 4, Groups: []shard.Group{{Epoch: 2, Replicas: ids(c.meta)}, {ID: 1, Epoch: 2, Replicas: ids(c.conv)}}}
+	draft := shard.Map{Cluster: "c", Epoch: 1, Level: uint32(fsm.LevelMax), Groups: []shard.Group{{Epoch: 2, Replicas: ids(c.meta)}, {ID: 1, Epoch: 2, Replicas: ids(c.conv)}}}
 	answers := map[shard.NodeID]answer{}
 	for _, id := range ids(c.nodes) {
-		n := shard.Node{ID: id, Client: "h:1", Peer: "h:2", Zone: strings.Trim(string(id[:1]), "x"), State: shard.Active, Level: 5}
-		if id == c.old {
-			n.Level = 4
-		}
+		n := shard.Node{ID: id, Client: "h:1", Peer: "h:2", Zone: strings.Trim(string(id[:1]), "x"), State: shard.Active, Level: uint32(fsm.LevelMax)}
 		draft.Nodes = append(draft.Nodes, n)
 		a := status(id)
 		a.status.DiskFull = id == c.full
@@ -68,8 +66,6 @@ func TestStatusSaysWhichFailuresAreSurvived(t *testing.T) {
 			health: Healthy, survives: "any 2 nodes, or any one zone (a, b, c)"},
 		{name: "misplaced meta group", nodes: five, meta: five, conv: abc,
 			health: Degraded, survives: "any 1 node, or zone b or c, but not zone a", says: "Raft group 0 would stop if zone a failed"},
-		{name: "misplaced during an upgrade", nodes: "a1 a2 b1 c1", meta: abc, conv: "a1 a2 b1", old: "c1",
-			health: Healthy, survives: "any 1 node, or zone b or c, but not zone a", says: "upgrade the remaining nodes"},
 		{name: "the third zone is full", nodes: "a1 a2 b1 c1", meta: abc, conv: "a1 a2 b1", full: "c1",
 			health: Degraded, survives: "any 1 node, or zone b or c, but not zone a", says: "until 3 of them have free disk space"},
 		{name: "two zones", nodes: "a1 a2 b1", meta: "a1 a2 b1", conv: "a1 a2 b1",

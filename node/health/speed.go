@@ -22,7 +22,7 @@ const (
 	latePoints = 6
 	scoreMax   = latePoints * int(2*time.Second/Every)
 
-	// unreportedDelay is assumed for a peer that runs release 0.6.0 or earlier. It yields that release's fixed threshold of two seconds.
+	// unreportedDelay is assumed for a peer that has not reported its health yet. It yields a threshold of two seconds.
 	unreportedDelay = 2 * time.Second / slowFactor
 )
 

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/meta"
 	"github.com/chatnode/chatnode/internal/network"
 	"github.com/chatnode/chatnode/node/peer"
@@ -36,19 +35,6 @@ func (a *Agent) announce(ctx context.Context, m *shard.Map) {
 
 func (a *Agent) update(ctx context.Context, n shard.Node) error {
 	return a.propose(ctx, "announce addresses", meta.UpdateNode{Node: n})
-}
-
-// FromOlderCopy reports whether a command for the meta group announces release 0.4.0 or earlier at a new address, although a later
-// release still answers as that node. Those releases announce themselves without [Admission], so the leader must stop them.
-func (a *Agent) FromOlderCopy(cmd []byte) bool {
-	tag, body, _ := fsm.Split(cmd)
-	if tag != fsm.TagUpdateNode {
-		return false
-	}
-	c, err := fsm.Read[meta.UpdateNode](body)
-	n := c.Node
-	return err == nil && n.Level < uint32(fsm.Level5) && n.Peer != nowhere(n.ID) && n.Peer != a.Address(n.ID) &&
-		(n.ID == a.own.ID || a.Pool.Speaks(n.ID, uint32(fsm.Level5)))
 }
 
 // vacate removes this node's peer address from the placement map entry of another node. That other node has died or

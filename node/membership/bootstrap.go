@@ -266,10 +266,6 @@ func (a *Agent) Found(ctx context.Context, p *datadir.Plan) error {
 	ctx, cancel := context.WithTimeout(ctx, foundTimeout)
 	defer cancel()
 	level, large := cmp.Or(p.Level, fsm.LevelMax), p.Groups > shard.GroupsBeforeLevel6
-	if large && level < fsm.Level6 {
-		return chat.E("bootstrap", chat.Invalid, fmt.Sprintf("a cluster of more than %d Raft groups requires feature level 6, but this one would start at level %d: "+
-			"create it with fewer groups", shard.GroupsBeforeLevel6, level), nil)
-	}
 	err := a.restoreMeta(p)
 	if err == nil {
 		err = a.Host.Bootstrap(shard.Meta, []raftgroup.Server{{ID: a.own.ID, Voter: true}})
@@ -283,6 +279,9 @@ func (a *Agent) Found(ctx context.Context, p *datadir.Plan) error {
 	err = a.propose(ctx, "bootstrap", meta.Bootstrap{Cluster: p.Cluster, Groups: uint32(p.Groups), Token: meta.HashToken(p.Token), Founder: a.own, Large: large})
 	if err == nil {
 		err = a.UseLevel(ctx, level)
+	}
+	if err == nil && p.Restored != "" && level < fsm.LevelServed {
+		err = a.raiseRestored(ctx)
 	}
 	if err == nil {
 		err = a.adoptOwn()

@@ -14,7 +14,7 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// unreachedPhrase identifies the error of [Agent.callBack]. Its code cannot, because it must be one on which earlier releases retry.
+// unreachedPhrase identifies the error of [Agent.callBack]. Its code cannot, because it must be one on which a joining node retries.
 const unreachedPhrase = "cannot reach the joining node"
 
 // callBack checks that a joining node can be reached at the peer address that it advertises. If not, it rejects the request once, which
@@ -35,12 +35,7 @@ func (a *Agent) callBack(ctx context.Context, token meta.TokenHash, n shard.Node
 			return nil // [Agent.vacateFor] finds out who is there
 		}
 	}
-	var err error
-	if fsm.Level(n.Level) >= fsm.Level9 {
-		_, err = peer.AskWaiter(ctx, a.Network, n.Peer, a.Prover())
-	} else { // in earlier releases, chatnode join listens but does not answer
-		err = peer.Listens(ctx, a.Network, n.Peer)
-	}
+	_, err := peer.AskWaiter(ctx, a.Network, n.Peer, a.Prover())
 	if err == nil {
 		return nil
 	}

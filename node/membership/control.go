@@ -33,6 +33,9 @@ func (c Control) Join(ctx context.Context, j peer.Join) (*shard.Map, error) {
 // admit adds a node that presented a join token to the cluster, and returns the new placement map. The argument
 // `secret` is the fingerprint of the node's token settings, from [Deps.Secret].
 func (a *Agent) admit(ctx context.Context, token meta.TokenHash, n shard.Node, secret, remote string) (*shard.Map, error) {
+	if fsm.Level(n.Level) < fsm.LevelServed {
+		return nil, peer.ErrTooOld
+	}
 	if secret != "" && secret != a.Secret() {
 		return nil, chat.E("join", chat.Forbidden, "the joining node has a different auth.secret or auth.audience, "+
 			"so it would reject the cluster's tokens: use the same values as the other nodes (--auth-secret-file, --auth-audience)", nil)
@@ -53,9 +56,6 @@ func (a *Agent) admit(ctx context.Context, token meta.TokenHash, n shard.Node, s
 	if chat.CodeOf(err) == chat.Conflict && a.vacateFor(ctx, n) {
 		err = join()
 	}
-	if chat.CodeOf(err) == chat.MemberLimit && a.Router.Level() < fsm.Level6 {
-		return nil, chat.E("join", chat.MemberLimit, fsm.Level6.RequiredBy("a cluster of more than 128 nodes"), nil)
-	}
 	if err != nil {
 		return nil, err
 	}
@@ -69,6 +69,8 @@ func (c Control) Attach(_ context.Context, n shard.Node) (*shard.Map, error) {
 	switch {
 	case m == nil:
 		return nil, errNoMap
+	case fsm.Level(n.Level) < fsm.LevelServed:
+		return nil, peer.ErrTooOld
 	case n.Level < m.Level:
 		return nil, chat.E("attach", chat.UnsupportedVer, fmt.Sprintf("the cluster uses feature level %d, but the front-end supports only level %d: "+
 			"upgrade the front-end",

@@ -8,7 +8,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/node/peer"
@@ -148,7 +147,7 @@ func DiscardStores(ctx context.Context, on store.Disk, dataDir string, d Deps, g
 	}
 	pool := peer.NewPool(peer.DefaultConfig(), peer.PoolDeps{
 		Identity: peer.Identity{
-			Clock: d.Clock, Self: id.Node, Cluster: func() string { return id.Cluster }, Epoch: func() uint64 { return m.Epoch }, Wire: uint32(fsm.LevelMax),
+			Clock: d.Clock, Self: id.Node, Cluster: func() string { return id.Cluster }, Epoch: func() uint64 { return m.Epoch },
 		},
 		Dial: guard.Dialer(peer.ALPN), Guard: guard, Logger: log,
 	})

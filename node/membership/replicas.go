@@ -105,6 +105,9 @@ func (a *Agent) Admit(ctx context.Context, m *shard.Map) error {
 		if err := a.adopt(m); err != nil {
 			return err
 		}
+		if err := a.refuseOldPeers(ctx, m); err != nil {
+			return err
+		}
 	}
 	return a.Admission.Await(ctx)
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/meta"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/node/peer"
@@ -96,6 +97,15 @@ func (d *Deps) BelongsTo(ctx context.Context, addr, cluster string, own shard.No
 		return enrols && theirs == cluster, enrols && theirs != cluster
 	}
 	return err == nil, chat.CodeOf(err) == chat.WrongClust
+}
+
+// raiseRestored raises a restored cluster to the level at which it serves users. That ends no way back, because the source stays intact.
+func (a *Agent) raiseRestored(ctx context.Context) error {
+	err := a.Cluster().Raise(ctx, shard.Meta, uint32(fsm.LevelServed))
+	if chat.CodeOf(err) == chat.UnsupportedVer { // an older release began the restore, so the node tells the operator to finalize
+		return nil
+	}
+	return err
 }
 
 // restoreMeta gives the meta group of a restored cluster its first state, unless the group has been started.

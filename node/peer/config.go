@@ -116,7 +116,6 @@ type Identity struct {
 	Self    shard.NodeID
 	Cluster func() string // "" while this node has not joined
 	Epoch   func() uint64 // of its map
-	Wire    uint32        // the newest wire version that it speaks, fsm.LevelMax; 0 means the first
 	Secret  func() string // tells whether two nodes verify tokens by the same secret, and nothing else of it; nil for nobody who does
 
 	Frontend bool               // no member of the cluster

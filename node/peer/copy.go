@@ -151,9 +151,6 @@ func (f writerFunc) Write(p []byte) (int, error) {
 // Position calls [Copies.Position] on the node that leads g.
 func (p *Pool) Position(ctx context.Context, node shard.NodeID, g shard.GroupID) (index uint64, err error) {
 	out, err := p.control(ctx, node, &controlCall{Op: opPosition, Group: g})
-	if chat.CodeOf(err) == chat.UnknownType {
-		err = errOlder(node)
-	}
 	return out.Position, err
 }
 
@@ -163,7 +160,7 @@ func (p *Pool) Copy(ctx context.Context, node shard.NodeID, g shard.GroupID, aft
 	return p.fetchBytes(ctx, node, methodCopy, copyCall{Group: g, After: after}, to)
 }
 
-// CopyTables is like [Pool.Copy] for [Copies.CopyTables]. Nodes have this method from feature level 8.
+// CopyTables is like [Pool.Copy] for [Copies.CopyTables].
 func (p *Pool) CopyTables(ctx context.Context, node shard.NodeID, g shard.GroupID, after uint64, have []byte, to io.Writer) error {
 	return p.fetchBytes(ctx, node, methodTables, copyCall{Group: g, After: after, Have: have}, to)
 }
@@ -236,9 +233,6 @@ func takeCopy(b []byte, to io.Writer) error {
 
 // copyLost returns the error to report for an interrupted stream.
 func copyLost(ctx context.Context, node shard.NodeID, err error) error {
-	if status.Code(err) == codes.Unimplemented {
-		return errOlder(node)
-	}
 	if cause := context.Cause(ctx); cause != nil {
 		err = cause
 	}

@@ -101,16 +101,3 @@ func TestCopyIsGivenUp(t *testing.T) {
 		t.Error("the other side has written to its end")
 	}
 }
-
-// TestCopyFromOlder: a version that gives no copies says nothing wrong.
-func TestCopyFromOlder(t *testing.T) {
-	t.Parallel()
-	addr, _ := serve(t, &backend{}, nil, nil)
-	p := connect(t, calm(), addr, PoolDeps{})
-	if err := p.Copy(t.Context(), "s", 1, 1, io.Discard); chat.CodeOf(err) != chat.Busy || !strings.Contains(err.Error(), "update it") {
-		t.Errorf("Copy = %v", err)
-	}
-	if _, err := p.Position(t.Context(), "s", 1); chat.CodeOf(err) != chat.Busy || !strings.Contains(err.Error(), "update it") {
-		t.Errorf("Position = %v", err)
-	}
-}

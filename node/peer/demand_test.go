@@ -19,7 +19,6 @@ func onDemand(t *testing.T, addr string, openWait time.Duration) *Pool {
 	cfg := calm()
 	cfg.MeshMax, cfg.OpenWait, cfg.IdleAfter = 1, openWait, time.Hour
 	id := identity("c", "test")
-	id.Wire = 2
 	p := NewPool(cfg, PoolDeps{Identity: id})
 	t.Cleanup(p.Close)
 	m := *testMap("s", addr)
@@ -53,14 +52,13 @@ func wantReach(t *testing.T, p *Pool, when string, want Reach) {
 func TestLinkClosesOnlyWhenIdle(t *testing.T) {
 	b := &backend{held: make(chan func(fsm.Result, error), 1)}
 	id := identity("s", "test")
-	id.Wire = 2
 	addr, _ := serveAs(t, ServerDeps{Identity: id, Backend: b, Control: b}, nil)
 	p := onDemand(t, addr, time.Hour)
 	if !p.Up("s") || p.link("s") != nil {
 		t.Fatal("a member must count as up, and asking must not open a link")
 	}
 	for range 2 {
-		if _, err := p.Read(t.Context(), "s", 1, 2, []byte("x")); err != nil {
+		if _, err := p.Read(t.Context(), "s", 1, []byte("x")); err != nil {
 			t.Fatalf("the first read must wait for the link and its wire version: %v", err)
 		}
 		p.Greet(t.Context(), []shard.NodeID{"s"})
@@ -95,7 +93,7 @@ func TestUnreachableNodeStaysDown(t *testing.T) {
 	refusing.deps.Dial = func(context.Context, string) (net.Conn, error) { return nil, errors.New("refused") }
 	refusing.mu.Unlock()
 	for _, p := range []*Pool{silent, refusing} {
-		if _, err := p.Read(t.Context(), "s", 1, 2, []byte("x")); chat.CodeOf(err) != chat.NotLeader {
+		if _, err := p.Read(t.Context(), "s", 1, []byte("x")); chat.CodeOf(err) != chat.NotLeader {
 			t.Errorf("got %v, want not_leader", err)
 		}
 		wait.True(t, "the node is down", func() bool { return !p.Up("s") })

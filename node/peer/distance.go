@@ -11,7 +11,7 @@ import (
 // This file measures the round-trip time to each node, and widens the streams of a distant front-end.
 
 const (
-	// pingWide is the ID of a ping on a wide stream, and asks the node to widen its direction too. Releases up to 0.4.0 ignore the ID.
+	// pingWide is the ID of a ping on a wide stream, and asks the node to widen its direction too.
 	pingWide = 1
 	// framesWide replaces Config.FramesMax on a wide stream, which could otherwise send only that many frames per round trip. The flow
 	// control of gRPC still bounds the bytes in flight.

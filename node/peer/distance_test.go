@@ -45,7 +45,7 @@ func connectFar(t *testing.T, delay func() time.Duration) *Pool {
 	l, bus := bufconn.Listen(1<<20), fanout.NewBus(func(chat.ConvID) bool { return true })
 	t.Cleanup(bus.Close)
 	node, front := identity("s", "test"), identity("c", "test")
-	front.Frontend, front.Wire, node.Wire = true, 2, 2
+	front.Frontend = true
 	node.Prover = func() Prover { return shared("right") }
 	front.Prover = node.Prover
 	serveOn(t, l, ServerDeps{Identity: node, Backend: &backend{}, Feed: bus})
@@ -76,7 +76,7 @@ func TestRoundTripFollowsDistanceButNotPauses(t *testing.T) {
 		readBriefly := func() {
 			ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 			defer cancel()
-			p.Read(ctx, "s", 1, 1, nil)
+			p.Read(ctx, "s", 1, nil)
 		}
 		expect("at the start", ocean)
 		delay.Set(time.Millisecond)
@@ -106,7 +106,7 @@ func TestBusyDistantStreamTakesOneRoundTrip(t *testing.T) {
 			time.Sleep(time.Millisecond) // each read gets its own frame
 			reads.Go(func() {
 				begun := time.Now()
-				if _, err := p.Read(t.Context(), "s", 1, 1, nil); !t.Failed() && (err != nil || time.Since(begun) != ocean) {
+				if _, err := p.Read(t.Context(), "s", 1, nil); !t.Failed() && (err != nil || time.Since(begun) != ocean) {
 					t.Errorf("a read took %v: %v", time.Since(begun), err)
 				}
 			})

@@ -281,7 +281,6 @@ func TestFeedOfMarks(t *testing.T) {
 	t.Parallel()
 	src := newSource()
 	server, client := identity("s", "test"), identity("c", "test")
-	server.Wire, client.Wire = 2, 2
 	addr, _ := serveAs(t, ServerDeps{Identity: server, Backend: &backend{}, Feed: src, Control: &backend{}}, nil)
 	s := &sink{}
 	connect(t, calm(), addr, PoolDeps{Identity: client}).Feed("s").Attach("room", s, s.attached)

@@ -14,7 +14,6 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/service/fanout"
-	"github.com/chatnode/chatnode/service/presence"
 	"github.com/chatnode/chatnode/shard"
 )
 
@@ -90,11 +89,11 @@ func (f *feedLink) Detach(c chat.ConvID, r fanout.Receiver) {
 	}
 }
 
-// follow passes on who follows a feed. Older nodes have no feeds and are not told.
+// follow passes on who follows a feed.
 func (f *feedLink) follow(user chat.UserID, interest fanout.Interest) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if f.out == nil || !spoken(kindFollow, f.out.wire.Load()) {
+	if f.out == nil {
 		return
 	}
 	if !f.out.insist(kindFollow, uint64(interest), nil, []byte(user)) {
@@ -167,7 +166,7 @@ func (f *feedLink) begin(way *presenceOwners) {
 			f.follow(u, interest)
 		}
 	}
-	if f.p.deps.Presence != nil && spoken(kindPresence+byte(presence.Open), way.out.wire.Load()) {
+	if f.p.deps.Presence != nil {
 		f.p.deps.Presence().Linked(f.node, way)
 	}
 	f.tellReport()

@@ -41,7 +41,6 @@ func (s *Server) serveFeed(st grpc.ServerStream) error {
 		attached: make(map[chat.ConvID]uint64), gaps: make(map[chat.ConvID]struct{}), follows: make(map[chat.UserID]struct{}),
 	}
 	f.init(&s.pool, s.cfg.FramesMax, s.cfg.FeedBytesMax)
-	f.wire.Store(from.wire)
 	var wg sync.WaitGroup
 	wg.Go(func() {
 		f.run(func(m *frame) error {
@@ -187,10 +186,10 @@ func (f *feedStream) Deliver(e *chat.Entry) {
 	f.unlock()
 }
 
-// Marked implements fanout.Receiver. Nodes of before feeds know no marks.
+// Marked implements fanout.Receiver.
 func (f *feedStream) Marked(c chat.ConvID, list []reads.Mark) {
 	f.mu.Lock()
-	if _, ok := f.attached[c]; ok && spoken(kindMarks, f.wire.Load()) {
+	if _, ok := f.attached[c]; ok {
 		for part := range slices.Chunk(list, rows.MarkMembersMax) {
 			f.buf = reads.AppendMarks(appendStr8(f.buf[:0], string(c)), part)
 			if !f.putLocked(kindMarks, 0, nil, f.buf) {

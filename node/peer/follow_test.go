@@ -63,14 +63,12 @@ func TestFollowedFeedsAreTold(t *testing.T) {
 	}
 	stopAnn := follow("ann")
 
-	old, _ := serve(t, &backend{}, newSource(), nil)
 	server := identity("s", "test")
-	server.Wire = 2
+	old, _ := serveAs(t, ServerDeps{Identity: server, Backend: &backend{}, Feed: newSource(), Moves: fanout.NewMoves(nil)}, nil)
 	addr, _ := serveAs(t, ServerDeps{Identity: server, Backend: &backend{}, Feed: newSource(), Control: &backend{}, Moves: moves}, nil)
 	client := identity("c", "test")
-	client.Wire = 2
 	pool = connect(t, calm(), old, PoolDeps{Identity: client, Follows: func() *fanout.Follows { return follows }})
-	wait.True(t, "the old node is connected", func() bool { return pool.Up("s") })
+	wait.True(t, "the node is connected at its previous address", func() bool { return pool.Up("s") })
 	pool.SetMap(testMap("s", addr))
 	expect("ann") // looks at once
 	stopBob := follow("bob")

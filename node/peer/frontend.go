@@ -44,7 +44,6 @@ type Prover interface {
 // remote describes the process that opened a stream or made a call.
 type remote struct {
 	frontend bool
-	wire     uint32
 	outcast  error // set if the process claims to be a node to which its certificate does not belong
 }
 
@@ -55,7 +54,7 @@ func proofText(cluster, to, from, minute string) []byte {
 // outgoing adds the cluster ID, both node IDs and the wire version to the request metadata, plus a proof of the auth
 // secret if this process is a front-end.
 func (id *Identity) outgoing(ctx context.Context, cluster string, to shard.NodeID) context.Context {
-	ctx = metadata.AppendToOutgoingContext(ctx, headerCluster, cluster, headerTo, string(to), headerFrom, string(id.Self), headerWire, wireText(id.Wire))
+	ctx = metadata.AppendToOutgoingContext(ctx, headerCluster, cluster, headerTo, string(to), headerFrom, string(id.Self), headerWire, ownWire)
 	if !id.Frontend {
 		return ctx
 	}
@@ -77,7 +76,7 @@ func one(md metadata.MD, key string) string {
 
 // callerOf identifies and authenticates the caller.
 func (s *Server) callerOf(ctx context.Context, md metadata.MD) (c remote, err error) {
-	c.wire, c.frontend = agreed(s.deps.Identity.Wire, md), one(md, headerRole) == roleFrontend
+	c.frontend = one(md, headerRole) == roleFrontend
 	if p, ok := peer.FromContext(ctx); ok && !c.frontend {
 		own, _ := p.AuthInfo.(connection)
 		if ofFrontend(own.Conn) {

@@ -186,7 +186,7 @@ func (c *channel) stream(ctx context.Context) (worked bool) {
 }
 
 // exchange sends what is put into out and hands each frame to receive, until that or the stream fails. begun is called
-// before the first frame, once out has its wire version. The caller cancels the stream, which ends a send that blocks.
+// before the first frame. The caller cancels the stream, which ends a send that blocks.
 func (p *Pool) exchange(st grpc.ClientStream, out *outbox, begun func(), receive func([]byte) error) {
 	p.wg.Go(func() { out.run(func(f *frame) error { return st.SendMsg(f) }) })
 	defer out.close()
@@ -195,8 +195,6 @@ func (p *Pool) exchange(st grpc.ClientStream, out *outbox, begun func(), receive
 	if st.RecvMsg(&in) != nil {
 		return
 	}
-	md, _ := st.Header() // it came before the frame
-	out.wire.Store(agreed(p.deps.Identity.Wire, md))
 	begun()
 	for receive(in.in) == nil {
 		in.free()

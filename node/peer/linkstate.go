@@ -18,7 +18,7 @@ type LinkState struct {
 	Leads     bool          // it is up, and leads a Raft group
 	RoundTrip time.Duration // 0 while it is down
 	Delay     time.Duration // by how much its responses were later than its distance explains, in the latest ping interval
-	Health    *shard.Health // as it reports; nil if it is down, or runs release 0.6.0 or earlier
+	Health    *shard.Health // as it reports; nil if it is down
 }
 
 // Links returns the state of each node to which this process has a link.
@@ -66,7 +66,7 @@ func (l *link) observe() {
 
 // sayHealth sends this node's health if it has changed.
 func (c *serverStream) sayHealth() {
-	if c.s.deps.Health == nil || !spoken(kindHealth, c.wire.Load()) {
+	if c.s.deps.Health == nil {
 		return
 	}
 	if h := c.s.deps.Health(); h != c.health {

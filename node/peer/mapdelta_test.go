@@ -79,7 +79,7 @@ func TestLargestMapIsFetchedAsDelta(t *testing.T) {
 	s.served.mu.Unlock()
 	fetch(have)
 
-	if got, err := p.Read(t.Context(), "s", shard.Meta, 1, []byte("map")); err != nil || !bytes.Equal(got, want) {
+	if got, err := p.Read(t.Context(), "s", shard.Meta, []byte("map")); err != nil || !bytes.Equal(got, want) {
 		t.Errorf("reading the map from the meta group returned %d of %d bytes: %v", len(got), len(want), err)
 	}
 }

@@ -3,7 +3,6 @@ package peer
 import (
 	"runtime"
 	"sync"
-	"sync/atomic"
 )
 
 // ackEarly is how many received frames are acknowledged without waiting for
@@ -19,7 +18,6 @@ type outbox struct {
 	pool      *bytePool
 	framesMax int
 	bytesMax  int
-	wire      atomic.Uint32             // version that the other side reads
 	filter    func(frame []byte) []byte // may remove items from a frame just before it is sent; nil for none
 
 	mu      sync.Mutex // guards all below, and what its owner says
@@ -36,12 +34,10 @@ type outbox struct {
 
 func (o *outbox) init(pool *bytePool, framesMax, bytesMax int) {
 	o.pool, o.framesMax, o.bytesMax = pool, framesMax, bytesMax
-	o.wire.Store(wireFirst)
 	o.wake.L = &o.mu
 }
 
-// putLocked appends an item; false means the outbox is full or closed, or the other
-// side does not know the kind, for which who has a choice asks [spoken]. The caller holds the mutex and releases it with unlock.
+// putLocked appends an item; false means the outbox is full or closed. The caller holds the mutex and releases it with unlock.
 func (o *outbox) putLocked(kind byte, id uint64, head, tail []byte) bool {
 	return o.appendLocked(o.bytesMax, kind, id, head, tail)
 }
@@ -54,7 +50,7 @@ func (o *outbox) insistLocked(kind byte, id uint64, head, tail []byte) bool {
 
 func (o *outbox) appendLocked(bytesMax int, kind byte, id uint64, head, tail []byte) bool {
 	size := len(head) + len(tail) + 16
-	if o.closed || o.bytes+size > bytesMax || !spoken(kind, o.wire.Load()) {
+	if o.closed || o.bytes+size > bytesMax {
 		return false
 	}
 	if o.cur != nil && len(*o.cur)+size > frameBytesSoft {

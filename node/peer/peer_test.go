@@ -100,25 +100,25 @@ func TestReads(t *testing.T) {
 	for i := range 100 {
 		wg.Go(func() {
 			req := fmt.Sprintf("request %d", i)
-			got, err := p.Read(t.Context(), "s", 5, 1, []byte(req))
+			got, err := p.Read(t.Context(), "s", 5, []byte(req))
 			if err != nil || string(got) != "\x05"+req {
 				t.Errorf("%q, %v", got, err)
 			}
 		})
 	}
 	wg.Wait()
-	if got, err := p.Read(t.Context(), "s", 5, 1, []byte("large")); err != nil || len(got) != fsm.CommandBytesMax {
+	if got, err := p.Read(t.Context(), "s", 5, []byte("large")); err != nil || len(got) != fsm.CommandBytesMax {
 		t.Errorf("large: %d bytes, %v", len(got), err)
 	}
-	if _, err := p.Read(t.Context(), "s", 5, 1, []byte("missing")); chat.CodeOf(err) != chat.NotFound {
+	if _, err := p.Read(t.Context(), "s", 5, []byte("missing")); chat.CodeOf(err) != chat.NotFound {
 		t.Errorf("missing: %v", err)
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Millisecond)
 	defer cancel()
-	if _, err := p.Read(ctx, "s", 5, 1, []byte("wait")); err == nil {
+	if _, err := p.Read(ctx, "s", 5, []byte("wait")); err == nil {
 		t.Error("a read without an answer ended well")
 	}
-	if _, err := p.Read(t.Context(), "nobody", 5, 1, nil); chat.CodeOf(err) != chat.NotLeader {
+	if _, err := p.Read(t.Context(), "nobody", 5, nil); chat.CodeOf(err) != chat.NotLeader {
 		t.Errorf("unknown node: %v", err)
 	}
 }
@@ -135,7 +135,7 @@ func TestReadsThatWaitLeaveRoom(t *testing.T) {
 	var wg sync.WaitGroup
 	for range 2 * n {
 		wg.Go(func() {
-			if _, err := p.Read(ctx, "s", 5, 1, []byte("wait")); chat.CodeOf(err) == chat.Busy {
+			if _, err := p.Read(ctx, "s", 5, []byte("wait")); chat.CodeOf(err) == chat.Busy {
 				refused <- err
 			}
 		})
@@ -143,7 +143,7 @@ func TestReadsThatWaitLeaveRoom(t *testing.T) {
 	for range n { // as many at least: the rest waits
 		<-refused
 	}
-	if _, err := p.Read(ctx, "s", 6, 1, []byte("x")); err != nil {
+	if _, err := p.Read(ctx, "s", 6, []byte("x")); err != nil {
 		t.Errorf("a read of another group: %v", err)
 	}
 	cancel()
@@ -220,7 +220,7 @@ func TestMuteConnectionIsReplaced(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
 		c := &caller{ch: make(chan outcome, 1)}
-		if _, err := p.Read(ctx, "s", 5, 1, []byte("x")); err != nil || p.Propose("s", 1, []byte("x"), c, 1) != nil {
+		if _, err := p.Read(ctx, "s", 5, []byte("x")); err != nil || p.Propose("s", 1, []byte("x"), c, 1) != nil {
 			return false
 		}
 		return (<-c.ch).err == nil
@@ -293,7 +293,7 @@ func TestCloseWaitsForWhatIsServed(t *testing.T) {
 	wg.Go(func() { s.Serve(l) }) // ends with Close
 	p := connect(t, calm(), l.Addr().String(), PoolDeps{})
 	wait.True(t, "up", func() bool { l := p.link("s"); return l != nil && l.reads.up() })
-	wg.Go(func() { p.Read(t.Context(), "s", 5, 1, []byte("x")) }) // fails with Close
+	wg.Go(func() { p.Read(t.Context(), "s", 5, []byte("x")) }) // fails with Close
 	<-b.began
 	s.Close()
 	close(b.closed)

@@ -110,16 +110,6 @@ func (p *Pool) Connection(node shard.NodeID) any {
 	return nil
 }
 
-// Speaks reports whether a process that supports the wire version answers as the node.
-func (p *Pool) Speaks(node shard.NodeID, wire uint32) bool {
-	l := p.link(node)
-	if l == nil {
-		return false
-	}
-	s := l.calls.cur.Load()
-	return s != nil && s.up() && s.wire.Load() >= wire
-}
-
 // Propose implements router.Remote.
 func (p *Pool) Propose(node shard.NodeID, g shard.GroupID, cmd []byte, c router.Caller, token uint64) error {
 	l := p.use(node)
@@ -143,7 +133,7 @@ func (p *Pool) Propose(node shard.NodeID, g shard.GroupID, cmd []byte, c router.
 }
 
 // Read implements router.Remote.
-func (p *Pool) Read(ctx context.Context, node shard.NodeID, g shard.GroupID, wire uint32, req []byte) ([]byte, error) {
+func (p *Pool) Read(ctx context.Context, node shard.NodeID, g shard.GroupID, req []byte) ([]byte, error) {
 	l := p.use(node)
 	if l == nil {
 		return nil, errDown(node)
@@ -155,9 +145,6 @@ func (p *Pool) Read(ctx context.Context, node shard.NodeID, g shard.GroupID, wir
 	s := c.cur.Load()
 	if s == nil || !s.up() {
 		return nil, errDown(node)
-	}
-	if s.wire.Load() < wire {
-		return nil, errOlder(node)
 	}
 	left := time.Minute
 	if at, ok := ctx.Deadline(); ok {
@@ -257,12 +244,9 @@ func (p *Pool) Recall(ctx context.Context, node shard.NodeID, kind string, arg i
 	return out.Recalled, err
 }
 
-// Clock asks a node for its time. It returns [errors.ErrUnsupported] if the node runs release 0.4.0 or earlier.
+// Clock asks a node for its time.
 func (p *Pool) Clock(ctx context.Context, node shard.NodeID) (clustertime.Reading, error) {
 	out, err := p.control(ctx, node, &controlCall{Op: opClock})
-	if code := chat.CodeOf(err); code == chat.UnknownType || code == chat.Forbidden { // front-ends get the second code
-		err = errors.ErrUnsupported
-	}
 	return out.Clock, err
 }
 

@@ -8,11 +8,10 @@ import (
 	"github.com/chatnode/chatnode/internal/flat"
 )
 
-// failItem returns the kind and body of the item that reports err, and appends the body to dst. The error's reason is included only if
-// the other node supports it.
-func (c *serverStream) failItem(dst []byte, err error) (kind byte, body []byte) {
+// failItem returns the kind and body of the item that reports err, and appends the body to dst.
+func failItem(dst []byte, err error) (kind byte, body []byte) {
 	reason, args := chat.ReasonOf(err)
-	if reason == "" || !spoken(kindFailReason, c.wire.Load()) {
+	if reason == "" {
 		return kindFail, appendFail(dst, err)
 	}
 	encoded := flat.Encode(nil, func(c *flat.Codec) { fsm.WalkReason(c, &reason, &args) })

@@ -169,7 +169,7 @@ func (p *Pool) retryDirect(l *link) {
 func (p *Pool) relaysTo(l *link) (relays []*link) {
 	var avoided []*link
 	for _, other := range *p.links.Load() {
-		if other == l || other.route.Load().relay != nil || !p.Speaks(other.node, wireTunnel) {
+		if other == l || other.route.Load().relay != nil || !other.calls.up() {
 			continue
 		}
 		switch h := cmp.Or(other.state().Health, new(shard.Health)); {

@@ -149,7 +149,7 @@ func (s *Server) Serve(l net.Listener) error {
 // Close ends all streams and waits for their handlers.
 func (s *Server) Close() { s.grpc.Stop() }
 
-// admit checks who opens a stream, and agrees on its wire version.
+// admit checks who opens a stream.
 func (s *Server) admit(st grpc.ServerStream) (from remote, err error) {
 	md, _ := metadata.FromIncomingContext(st.Context())
 	own := s.deps.Identity.Cluster()
@@ -159,13 +159,16 @@ func (s *Server) admit(st grpc.ServerStream) (from remote, err error) {
 	if one(md, headerTo) != string(s.deps.Identity.Self) {
 		return from, status.Error(codes.FailedPrecondition, string(chat.Moved))
 	}
+	if err := checkWire(md); err != nil {
+		return from, status.Error(codes.PermissionDenied, err.Error())
+	}
 	if from, err = s.callerOf(st.Context(), md); err != nil || from.outcast != nil {
 		return from, status.Error(codes.PermissionDenied, cmp.Or(err, from.outcast).Error())
 	}
 	if err := hold(st.Context()); err != nil {
 		return from, err
 	}
-	return from, st.SetHeader(metadata.Pairs(headerWire, wireText(s.deps.Identity.Wire)))
+	return from, st.SetHeader(metadata.Pairs(headerWire, ownWire))
 }
 
 // serverStream is the server's end of one stream of calls.
@@ -189,7 +192,6 @@ func (s *Server) serveCalls(st grpc.ServerStream) error {
 	ctx, cancel := context.WithCancel(st.Context())
 	c := &serverStream{s: s, from: from, ctx: ctx, reads: router.NewRoom(int64(s.cfg.ReadsMax))}
 	c.init(&s.pool, s.cfg.FramesMax, s.cfg.BytesMax)
-	c.wire.Store(from.wire)
 	c.wg.Go(func() { c.run(func(f *frame) error { return st.SendMsg(f) }) })
 	c.sayPong()
 	for err == nil {
@@ -233,7 +235,7 @@ func (c *serverStream) receive(b []byte) error {
 
 // fail answers a call that begin has booked with an error.
 func (c *serverStream) fail(id uint64, err error) {
-	kind, body := c.failItem(nil, err)
+	kind, body := failItem(nil, err)
 	c.finish(kind, id, body)
 }
 
@@ -304,7 +306,7 @@ func newServed(pool *sync.Pool) *served {
 		if err == nil {
 			v.buf = res.Append(v.buf[:0])
 		} else {
-			kind, v.buf = c.failItem(v.buf[:0], c.s.deps.Backend.Refused(v.group, err))
+			kind, v.buf = failItem(v.buf[:0], c.s.deps.Backend.Refused(v.group, err))
 		}
 		c.finish(kind, v.id, v.buf)
 		v.stream = nil

@@ -90,7 +90,7 @@ func (s *session) call(kind byte, head, body []byte, c slot) (id uint64, err err
 	c.gen = s.slots[i].gen
 	id = uint64(c.gen)<<32 | uint64(i)
 	if c.span != nil {
-		s.putLocked(kindTrace, id, nil, []byte(c.span.Traceparent())) // an older node gets the call without
+		s.putLocked(kindTrace, id, nil, []byte(c.span.Traceparent()))
 	}
 	if !s.putLocked(kind, id, head, body) {
 		s.mu.Unlock()

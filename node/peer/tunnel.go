@@ -22,8 +22,7 @@ import (
 // bytes. The caller and the target authenticate and encrypt as they do on a direct connection.
 const (
 	alpnTunnel      = "chatnode-tunnel/1"
-	firstByteTunnel = 'T' // without TLS
-	wireTunnel      = 7
+	firstByteTunnel = 'T'  // without TLS
 	tunnelsMax      = 1024 // through one relay
 )
 

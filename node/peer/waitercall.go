@@ -44,7 +44,7 @@ func DialWaiter(ctx context.Context, via network.Network, addr string, p Prover)
 		_, err = io.ReadFull(c, echo)
 	}
 	if err != nil || string(echo) != callMagic {
-		return nil, errors.New("it belongs to a cluster, is still starting, or runs an earlier release")
+		return nil, errors.New("it belongs to a cluster, or is still starting")
 	}
 	secure := tls.Client(c, &tls.Config{MinVersion: tls.VersionTLS13, InsecureSkipVerify: true}) //nolint:gosec // the proof authenticates the session
 	if err = secure.HandshakeContext(ctx); err == nil {

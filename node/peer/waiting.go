@@ -72,16 +72,6 @@ func AskWaiter(ctx context.Context, via network.Network, addr string, p Prover) 
 	return Waiter{ID: [16]byte(state), Founding: state[stateBytes-1] != 0}, nil
 }
 
-// Listens returns an error with advice unless addr accepts a connection.
-func Listens(ctx context.Context, via network.Network, addr string) error {
-	c, err := network.Dialer(via, waitTimeout)(ctx, "tcp", addr)
-	if err != nil {
-		return errors.New(unreached(addr, err))
-	}
-	c.Close() // nothing was sent
-	return nil
-}
-
 // AnswerWaiter responds to [AskWaiter] on c and closes the connection. It calls the function `state` only after the
 // request has arrived. It passes a connection from [DialWaiter] to the function `serve`, once that is authenticated.
 func AnswerWaiter(ctx context.Context, c net.Conn, p Prover, state func() Waiter, serve func(net.Conn)) {

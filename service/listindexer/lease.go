@@ -143,7 +143,7 @@ func (x *Indexer) call(ctx context.Context, node shard.NodeID, e *exchange) {
 	} else {
 		h := fsm.ReadHeader{Wire: uint8(fsm.Level6), Kind: fsm.QueryListLease, Level: wire.Stale}
 		req, _ := h.Append(nil) // fails only for a long key
-		b, err := x.deps.Remote.Read(ctx, node, shard.Meta, uint32(h.Wire), flat.Encode(req, e.walk))
+		b, err := x.deps.Remote.Read(ctx, node, shard.Meta, flat.Encode(req, e.walk))
 		if err != nil || !flat.Decode(b, l.walk) || len(l.owing) != len(l.homes) {
 			return // without any lease, lists ask all Raft groups
 		}

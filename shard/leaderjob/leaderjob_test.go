@@ -18,7 +18,7 @@ import (
 
 func leaderOfThreeGroups(log *strings.Builder) Host {
 	return Host{
-		Level:  func() fsm.Level { return fsm.Level2 },
+		Level:  func() fsm.Level { return fsm.LevelServed },
 		Led:    func() []shard.GroupID { return []shard.GroupID{shard.Meta, 1, 2, 3} },
 		Logger: slog.New(slog.NewTextHandler(log, nil)),
 	}
@@ -52,11 +52,11 @@ func TestJobWaitsForItsFeatureLevelAndForWake(t *testing.T) {
 		host, signal := leaderOfThreeGroups(&strings.Builder{}), wake.New()
 		var level, steps atomic.Uint32
 		host.Level = func() fsm.Level { return fsm.Level(level.Load()) }
-		go host.Run(t.Context(), Job{Wake: signal, MinLevel: fsm.Level3, Step: func(context.Context, shard.GroupID) (bool, error) {
+		go host.Run(t.Context(), Job{Wake: signal, MinLevel: fsm.LevelServed + 1, Step: func(context.Context, shard.GroupID) (bool, error) {
 			steps.Add(1)
 			return false, nil
 		}})
-		for _, c := range []struct{ level, steps uint32 }{{2, 0}, {3, 3}} {
+		for _, c := range []struct{ level, steps uint32 }{{uint32(fsm.LevelServed), 0}, {uint32(fsm.LevelServed) + 1, 3}} {
 			level.Store(c.level)
 			signal.Notify()
 			time.Sleep(time.Hour)

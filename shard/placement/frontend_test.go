@@ -110,7 +110,7 @@ func (f *frontend) Propose(node shard.NodeID, g shard.GroupID, _ []byte, c route
 	return nil
 }
 
-func (f *frontend) Read(ctx context.Context, node shard.NodeID, g shard.GroupID, _ uint32, req []byte) ([]byte, error) {
+func (f *frontend) Read(ctx context.Context, node shard.NodeID, g shard.GroupID, req []byte) ([]byte, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.requests++

@@ -30,7 +30,12 @@ type Meter struct {
 	mu     sync.Mutex // guards the fields below
 	rates  [shard.Slots]float64
 	folded time.Time
-	load   shard.Load // its slices are replaced and never modified, so callers may keep them
+
+	// These slices are replaced and never modified, so callers may keep them.
+	groupRates []float64 // by group
+	stored     []int64   // by group
+	hot        []shard.SlotRate
+	large      []shard.SlotBytes
 }
 
 // Count records a command that this node accepts as a leader.
@@ -48,10 +53,20 @@ func (t *Meter) Load(m *shard.Map, now time.Time) shard.Load {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.foldLocked(m, now)
-	if m == nil || fsm.Level(m.Level) < fsm.Level6 {
-		return t.load
+	load := shard.Load{Hot: t.hot, Large: t.large}
+	for i := range max(len(t.groupRates), len(t.stored)) {
+		g := shard.GroupLoad{Group: shard.GroupID(i)}
+		if i < len(t.groupRates) {
+			g.Rate = t.groupRates[i]
+		}
+		if i < len(t.stored) {
+			g.Bytes = t.stored[i]
+		}
+		if g.Rate != 0 || g.Bytes != 0 {
+			load.Groups = append(load.Groups, g)
+		}
 	}
-	return shard.Load{Groups: slices.Collect(t.load.ByGroup()), Hot: t.load.Hot, Large: t.load.Large}
+	return load
 }
 
 func (t *Meter) foldLocked(m *shard.Map, now time.Time) {
@@ -77,7 +92,7 @@ func (t *Meter) foldLocked(m *shard.Map, now time.Time) {
 		rates[g] = math.Round(rates[g])
 	}
 	slices.SortStableFunc(hot, func(a, b shard.SlotRate) int { return cmp.Compare(b.Rate, a.Rate) })
-	t.load.Rates, t.load.Hot = rates, hot[:min(len(hot), hotMax)]
+	t.groupRates, t.hot = rates, hot[:min(len(hot), hotMax)]
 }
 
 // MeasureSizes measures the size of each Raft group on this node and finds its large slots. The function `size` must
@@ -108,5 +123,5 @@ func (t *Meter) MeasureSizes(m *shard.Map, here []shard.GroupID, size func(g sha
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.load.Stored, t.load.Large = stored, large
+	t.stored, t.large = stored, large
 }

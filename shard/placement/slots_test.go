@@ -3,7 +3,6 @@ package placement
 import (
 	"fmt"
 	"math/rand/v2"
-	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -123,12 +122,13 @@ func TestBalancingEndsWithAnyLoad(t *testing.T) {
 		rnd := rand.New(rand.NewPCG(seed, 0))
 		filled := 1 + rnd.IntN(8)
 		g := newGrowing(t, 3, filled, filled+rnd.IntN(8))
-		load := shard.Load{Rates: []float64{0, float64(rnd.IntN(5000))}, Stored: []int64{0, rnd.Int64N(4 << 30)}}
+		load := shard.Load{Groups: []shard.GroupLoad{{Group: 1, Rate: float64(rnd.IntN(5000)), Bytes: rnd.Int64N(4 << 30)}}}
 		for range rnd.IntN(10) {
 			hot := shard.SlotRate{Slot: shard.Slot(rnd.IntN(900)), Rate: float64(rnd.IntN(4000))}
 			large := shard.SlotBytes{Slot: shard.Slot(rnd.IntN(900)), Bytes: rnd.Int64N(1 << 30)}
 			load.Hot, load.Large = append(load.Hot, hot), append(load.Large, large)
-			load.Rates[1], load.Stored[1] = load.Rates[1]+hot.Rate, load.Stored[1]+large.Bytes
+			load.Groups[0].Rate += hot.Rate
+			load.Groups[0].Bytes += large.Bytes
 		}
 		w := g.measured(load)
 		g.finish(rnd, w, true)
@@ -145,7 +145,7 @@ func TestBalancingEndsWithAnyLoad(t *testing.T) {
 
 func TestBusySlotsAreParted(t *testing.T) {
 	g := newGrowing(t, 3, 2, 2)
-	w := g.measured(shard.Load{Rates: []float64{0, 4000}, Hot: []shard.SlotRate{{Slot: 1, Rate: 2000}, {Slot: 2, Rate: 2000}}})
+	w := g.measured(shard.Load{Groups: []shard.GroupLoad{{Group: 1, Rate: 4000}}, Hot: []shard.SlotRate{{Slot: 1, Rate: 2000}, {Slot: 2, Rate: 2000}}})
 	g.finish(rand.New(rand.NewPCG(1, 0)), w, true)
 	if g.Map.GroupOf(1) == g.Map.GroupOf(2) || len(g.moved) > 3 {
 		t.Errorf("the two are in groups %d and %d, and %d slots moved", g.Map.GroupOf(1), g.Map.GroupOf(2), len(g.moved))
@@ -173,7 +173,7 @@ func TestWhyMovesWait(t *testing.T) {
 		"":                             func(g *growing) { g.Map.MovesPaused = true },
 	} {
 		g := newGrowing(t, 3, 1, 2)
-		w := g.measured(shard.Load{Stored: []int64{0, 8 << 30}})
+		w := g.measured(shard.Load{Groups: []shard.GroupLoad{{Group: 1, Bytes: 8 << 30}}})
 		if plan := PlanSlots(g.View, DefaultRules(), w, true); len(plan.Begin) != 1 || plan.Begin[0].Slots.Len() != 16 {
 			t.Fatalf("%d moves, want one with the 16 slots that have 32 MiB", len(plan.Begin))
 		}
@@ -216,7 +216,8 @@ func TestMeter(t *testing.T) {
 	}
 	// 3,750 samples are expected, and their deviation is 60.
 	load := meter.Load(m, now.Add(100*time.Second))
-	if len(load.Hot) != 1 || load.Hot[0].Slot != slot || load.Hot[0].Rate < 500 || load.Hot[0].Rate > 700 || load.Rates[m.GroupOf(slot)] != load.Hot[0].Rate {
+	if len(load.Hot) != 1 || load.Hot[0].Slot != slot || load.Hot[0].Rate < 500 || load.Hot[0].Rate > 700 ||
+		!slices.Equal(load.Groups, []shard.GroupLoad{{Group: m.GroupOf(slot), Rate: load.Hot[0].Rate}}) {
 		t.Errorf("600 commands a second to slot %d: %+v", slot, load)
 	}
 	asked := 0
@@ -228,36 +229,30 @@ func TestMeter(t *testing.T) {
 		return int64(last-first+1) << 20
 	})
 	load = meter.Load(m, now.Add(time.Hour))
-	if len(load.Hot) > 0 || !slices.Equal(load.Large, []shard.SlotBytes{{Slot: 77, Bytes: 1 << 30}}) || load.Stored[1] == 0 || asked > 100 {
+	if len(load.Hot) > 0 || !slices.Equal(load.Large, []shard.SlotBytes{{Slot: 77, Bytes: 1 << 30}}) || load.Groups[0].Bytes == 0 || asked > 100 {
 		t.Errorf("an hour later, after %d estimates: %+v", asked, load)
 	}
 }
 
-func TestLoadNamesOnlyOwnGroupsFromLevel6(t *testing.T) {
+func TestLoadNamesOnlyOwnGroups(t *testing.T) {
 	g, now := newGrowing(t, 3, 8, 8), time.Unix(1, 0)
-	old, current := *g.Map, *g.Map
-	old.Level, current.Level = uint32(fsm.Level5), uint32(fsm.Level6)
 	var meter Meter
-	meter.Load(&old, now)
+	meter.Load(g.Map, now)
 	for range 10_000 {
 		meter.Count(fsm.Encode(nil, conv.Append{Conv: "busy"}))
 	}
-	busy := old.GroupOf(shard.SlotOf("busy"))
-	meter.MeasureSizes(&old, []shard.GroupID{busy, busy%8 + 1}, func(shard.GroupID, shard.Slot, shard.Slot) int64 { return 1000 })
-	now = now.Add(time.Minute)
-	dense, sparse := meter.Load(&old, now), meter.Load(&current, now)
-	if len(dense.Rates) != 9 || len(dense.Stored) != 9 || dense.Groups != nil || len(sparse.Groups) != 2 || sparse.Rates != nil || sparse.Stored != nil {
-		t.Fatalf("the load is %+v at level 5, and %+v at level 6", dense, sparse)
-	}
-	if a, b := g.measured(dense), g.measured(sparse); !reflect.DeepEqual(a, b) || b.Rate == 0 || b.Groups[busy].Rate != b.Rate || b.Groups[busy].Bytes != 1000 {
-		t.Errorf("the weights are %+v at level 5, and %+v at level 6", a, b)
+	busy := g.Map.GroupOf(shard.SlotOf("busy"))
+	meter.MeasureSizes(g.Map, []shard.GroupID{busy, busy%8 + 1}, func(shard.GroupID, shard.Slot, shard.Slot) int64 { return 1000 })
+	load := meter.Load(g.Map, now.Add(time.Minute))
+	one := g.measured(load)
+	if len(load.Groups) != 2 || one.Rate == 0 || one.Groups[busy].Rate != one.Rate || one.Groups[busy].Bytes != 1000 {
+		t.Fatalf("the load %+v has the weights %+v", load, one)
 	}
 
-	// While the level changes, both formats arrive. A node may also know of a group that the reader does not.
-	sparse.Groups = append(sparse.Groups, shard.GroupLoad{Group: 9, Rate: 5})
-	g.Nodes["n2"] = NodeView{Up: true, Load: dense}
-	if w := g.measured(sparse); w.Rate != 2*dense.Rates[busy] || w.Groups[busy].Bytes != 1000 {
-		t.Errorf("two nodes with %+v have the weights %+v", dense, w)
+	g.Nodes["n2"] = NodeView{Up: true, Load: load}
+	load.Groups = append(load.Groups, shard.GroupLoad{Group: 9, Rate: 5}) // a group that the reader does not know
+	if w := g.measured(load); w.Rate != 2*one.Rate || w.Groups[busy].Bytes != 1000 {
+		t.Errorf("two nodes with %+v have the weights %+v", load, w)
 	}
 }
 

@@ -79,7 +79,7 @@ func NewView(m *shard.Map, answers map[shard.NodeID]shard.NodeStatus) *View {
 			if g.Leads && g.Term >= terms[g.Group] {
 				terms[g.Group] = g.Term
 				v.Group[g.Group] = GroupView{
-					Leader: id, Level: max(g.Level, 1), Commit: g.Commit, // a node that reports no level supports only level 1
+					Leader: id, Level: g.Level, Commit: g.Commit,
 					Voters: slices.Clone(g.Voters), Nonvoters: slices.Clone(g.Nonvoters), Bytes: g.Bytes + g.FileBytes,
 				}
 			}

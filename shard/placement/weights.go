@@ -46,7 +46,7 @@ func Weigh(v *View) *Weights {
 	w.Groups = make([]shard.GroupLoad, len(v.Map.Groups))
 	for i := range v.Map.Nodes {
 		load := v.Nodes[v.Map.Nodes[i].ID].Load
-		for g := range load.ByGroup() {
+		for _, g := range load.Groups {
 			if int(g.Group) < len(w.Groups) { // the node's map may be newer
 				sum := &w.Groups[g.Group]
 				*sum = shard.GroupLoad{Group: g.Group, Rate: sum.Rate + g.Rate, Bytes: max(sum.Bytes, g.Bytes)}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/sabotage"
 	"github.com/chatnode/chatnode/shard"
 )
@@ -81,16 +80,6 @@ func (z zones) allowAmong(nodes []shard.NodeID, voters int, usable func(shard.No
 	return len(chosen) >= voters
 }
 
-// Upgrading reports whether some nodes, but not all, run a release that does not know the zone rule. As the leader of
-// the meta group, such a node leaves dominant zones as they are, and undoes a reduction of the meta group.
-func Upgrading(m *shard.Map) bool {
-	old := 0
-	for i := range m.Nodes {
-		old += btoi(m.Nodes[i].Level < uint32(fsm.Level5))
-	}
-	return old > 0 && old < len(m.Nodes)
-}
-
 // MetaCopies returns the number of replicas that the meta group has while all nodes of the map are running.
 func MetaCopies(m *shard.Map) int {
 	nodes := make([]shard.NodeID, len(m.Nodes))
@@ -106,13 +95,13 @@ func metaCopiesOn(m *shard.Map, r Rules, nodes []shard.NodeID) int {
 		most = voters(most, 0) // an even number of voters tolerates no more failures
 	}
 	z := zonesOf(m)
-	return reduced(m, most, func(n int) bool { return z.allow(nodes, n) })
+	return reduced(most, func(n int) bool { return z.allow(nodes, n) })
 }
 
 // reduced returns the largest number of meta voters up to most that is safe, or most if none is. Three voters in three
 // zones survive the loss of a zone, which five do not if three of them share one.
-func reduced(m *shard.Map, most int, safe func(voters int) bool) int {
-	for n := most; n >= 3 && !Upgrading(m); n -= 2 {
+func reduced(most int, safe func(voters int) bool) int {
+	for n := most; n >= 3; n -= 2 {
 		if safe(n) {
 			return n
 		}
@@ -128,7 +117,7 @@ func (p *planner) metaCopiesNow() int {
 		return most
 	}
 	current := p.v.Group[shard.Meta].Voters
-	return reduced(p.v.Map, most, func(n int) bool {
+	return reduced(most, func(n int) bool {
 		patient := len(current) >= n && p.secure(current)
 		return p.zones.allow(slices.DeleteFunc(slices.Clone(p.active), func(id shard.NodeID) bool {
 			return p.dead(id) || !p.up(id) && !patient && !slices.Contains(current, id)

@@ -9,7 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/shard"
 )
@@ -336,20 +335,11 @@ func TestReplacementCopiesAttachmentsBeforeItVotes(t *testing.T) {
 	s.check()
 }
 
-func TestMetaGroupShrinksOnlyAfterAllNodesAreUpgraded(t *testing.T) {
+func TestMetaGroupShrinksToSurviveAZone(t *testing.T) {
 	t.Parallel()
 	s := zonedSim(t, 1, 1, 3, "abcaa")
-	for i := range s.m.Nodes {
-		s.m.Nodes[i].Level = uint32(fsm.Level5)
-	}
-	for _, tt := range []struct {
-		level fsm.Level
-		want  string
-	}{{fsm.Level4, "aaabc"}, {fsm.Level5, "abc"}} {
-		s.m.Nodes[1].Level = uint32(tt.level)
-		s.run()
-		if s.voterZones(shard.Meta) != tt.want {
-			t.Errorf("with a node of level %d, the meta voters are in %s, want %s", tt.level, s.voterZones(shard.Meta), tt.want)
-		}
+	s.run()
+	if got := s.voterZones(shard.Meta); got != "abc" {
+		t.Errorf("the meta voters are in %s, want abc", got)
 	}
 }

@@ -418,6 +418,14 @@ func (h *Host) IsLeader(g shard.GroupID) bool {
 	return gr != nil && gr.leads()
 }
 
+// Level returns the feature level that the local replica of a group has applied, or 0 if there is none.
+func (h *Host) Level(g shard.GroupID) fsm.Level {
+	if gr := h.group(g); gr != nil {
+		return fsm.Level(gr.machine.level.Load())
+	}
+	return 0
+}
+
 // Led lists the groups that this node leads.
 func (h *Host) Led() []shard.GroupID {
 	return slices.DeleteFunc(h.Groups(), func(g shard.GroupID) bool { return !h.IsLeader(g) })

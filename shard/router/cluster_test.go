@@ -154,10 +154,7 @@ func (n testRemote) Up(id shard.NodeID) bool {
 	return n.n.c.nodes[id] != nil && !n.n.c.down[id]
 }
 
-func (n testRemote) Read(ctx context.Context, id shard.NodeID, g shard.GroupID, version uint32, req []byte) ([]byte, error) {
-	if version > uint32(fsm.LevelMax) {
-		return nil, chat.E("forward", chat.Busy, "", ErrOlder)
-	}
+func (n testRemote) Read(ctx context.Context, id shard.NodeID, g shard.GroupID, req []byte) ([]byte, error) {
 	return n.n.c.nodes[id].r.ServeRead(ctx, g, req, nil)
 }
 

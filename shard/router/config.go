@@ -103,9 +103,8 @@ type Remote interface {
 	// returns, and may call c before. With an error nothing was sent and c is
 	// not called. The code busy means that the same node should be tried again.
 	Propose(node shard.NodeID, g shard.GroupID, cmd []byte, c Caller, token uint64) error
-	// Read sends an encoded request and waits for the encoded answer. A node that does
-	// not speak the wire version is not asked: the answer is busy, caused by [ErrOlder].
-	Read(ctx context.Context, node shard.NodeID, g shard.GroupID, wire uint32, req []byte) ([]byte, error)
+	// Read sends an encoded request and waits for the encoded answer.
+	Read(ctx context.Context, node shard.NodeID, g shard.GroupID, req []byte) ([]byte, error)
 }
 
 // Deps are what a router works with.

@@ -29,7 +29,7 @@
 //	    are then sent there in order. A caller that proposes by key never receives the result `moved`.
 //	R8  A group serves a read that covers all its slots only if the placement maps of the requesting
 //	    node and the serving node assign the same slots to that group.
-//	R9  From feature level 5, a command that overwrites state is sent inside an [fsm.Attempt], so that no
+//	R9  A command that overwrites state is sent inside an [fsm.Attempt], so that no
 //	    copy of it is applied twice or after a later change. It is wrapped again only after the state
 //	    machine has answered that it did not apply the attempt.
 //

@@ -2,6 +2,7 @@ package router
 
 import (
 	"context"
+	"encoding/binary"
 	"errors"
 	"testing"
 	"time"
@@ -93,28 +94,6 @@ func TestReadEachFindsANewLeaderWithoutAPing(t *testing.T) {
 	})
 }
 
-func TestReadEachBesideAnOlderNode(t *testing.T) {
-	t.Parallel()
-	c := newCluster(t, DefaultConfig(), Metrics{})
-	echoEach(c)
-	part := func(version fsm.Level) GroupRead {
-		req, _ := (&fsm.ReadHeader{Wire: uint8(version), Kind: 1}).Append(nil)
-		return GroupRead{Group: 1, Request: req}
-	}
-	reads := []GroupRead{part(fsm.LevelMax + 1), part(fsm.Level1), part(fsm.LevelMax)}
-	if err := c.nodes["b"].r.ReadEach(t.Context(), reads, time.Minute); err != nil {
-		t.Fatal(err)
-	}
-	for i, want := range []bool{false, true, true} {
-		if reads[i].Answered != want {
-			t.Errorf("part %d: answered = %v, want %v", i, reads[i].Answered, want)
-		}
-	}
-	if err := c.nodes["b"].r.ReadEach(t.Context(), []GroupRead{part(fsm.LevelMax + 1)}, time.Minute); !errors.Is(err, ErrOlder) {
-		t.Errorf("with nothing that the leader knows: %v, want that it is too old", err)
-	}
-}
-
 func TestNothingIsReadForACallerWhoIsGone(t *testing.T) {
 	t.Parallel()
 	r := newCluster(t, DefaultConfig(), Metrics{}).nodes["a"].r
@@ -126,9 +105,9 @@ func TestNothingIsReadForACallerWhoIsGone(t *testing.T) {
 		leave()
 		return dst, nil
 	}
-	each, _ := (&fsm.ReadHeader{Wire: wireReadEach, Kind: fsm.QueryEach}).Append(nil)
+	each, _ := (&fsm.ReadHeader{Wire: 1, Kind: fsm.QueryEach, Options: [2]byte{withSums}}).Append(nil)
 	for i := range 3 {
-		each = appendPart(each, i, []byte{1 << 1}, nil)
+		each = appendPart(each, i, binary.LittleEndian.AppendUint64([]byte{1 << 1}, r.Map().SlotSum(1)), nil)
 	}
 	single, _ := (&fsm.ReadHeader{Wire: 1, Kind: 1}).Append(nil)
 	for _, req := range [][]byte{each, single} {
@@ -164,31 +143,21 @@ func TestIrrelevantGroupsAreSkipped(t *testing.T) {
 	for _, n := range c.nodes {
 		n.r.deps.Irrelevant = func(g shard.GroupID, about Member) bool { return g == 1 && about == MemberOf(ann, 7) }
 	}
-	for _, level := range []fsm.Level{fsm.Level4, fsm.Level5} {
-		for _, n := range c.nodes {
-			m := *n.r.Map()
-			m.Epoch, m.Level = m.Epoch+1, uint32(level)
-			n.r.SetMap(&m)
+	want := []string{"", "list", "list", "list", "other"}
+	for _, from := range []shard.NodeID{"a", "b"} {
+		reads := []GroupRead{
+			{Group: 1, Request: []byte("list"), Member: MemberOf(ann, 7)},
+			{Group: 2, Request: []byte("list"), Member: MemberOf(ann, 7)},
+			{Group: 1, Request: []byte("list"), Member: MemberOf(ann, 8)},
+			{Group: 1, Request: []byte("list")},
+			{Group: 2, Request: []byte("other")},
 		}
-		want := []string{"list", "list", "list", "list", "other"}
-		if level == fsm.Level5 {
-			want[0] = ""
+		if err := c.nodes[from].r.ReadEach(t.Context(), reads, time.Minute); err != nil {
+			t.Fatal(err)
 		}
-		for _, from := range []shard.NodeID{"a", "b"} {
-			reads := []GroupRead{
-				{Group: 1, Request: []byte("list"), Member: MemberOf(ann, 7)},
-				{Group: 2, Request: []byte("list"), Member: MemberOf(ann, 7)},
-				{Group: 1, Request: []byte("list"), Member: MemberOf(ann, 8)},
-				{Group: 1, Request: []byte("list")},
-				{Group: 2, Request: []byte("other")},
-			}
-			if err := c.nodes[from].r.ReadEach(t.Context(), reads, time.Minute); err != nil {
-				t.Fatal(err)
-			}
-			for i, q := range reads {
-				if !q.Answered || string(q.Answer) != want[i] {
-					t.Errorf("at level %d from %s, read %d: got %q (answered: %v), want %q", level, from, i, q.Answer, q.Answered, want[i])
-				}
+		for i, q := range reads {
+			if !q.Answered || string(q.Answer) != want[i] {
+				t.Errorf("from %s, read %d: got %q (answered: %v), want %q", from, i, q.Answer, q.Answered, want[i])
 			}
 		}
 	}

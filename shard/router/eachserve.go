@@ -73,7 +73,7 @@ func (r *Router) ReadLed(g shard.GroupID, requests [][]byte) (responses [][]byte
 	}
 	views := make(sharedViews)
 	defer views.close()
-	q := groupRequest{group: g, hasSum: true, sum: m.SlotSum(g)}
+	q := groupRequest{group: g, sum: m.SlotSum(g)}
 	responses = make([][]byte, len(requests))
 	for i := range requests {
 		q.request = requests[i]
@@ -95,7 +95,7 @@ func (r *Router) ReadLed(g shard.GroupID, requests [][]byte) (responses [][]byte
 // answerGroup serves one part of a multi-group read. If the part stays unanswered, the caller asks again.
 func (r *Router) answerGroup(q *groupRequest, views sharedViews) (answer []byte, answered bool, err error) {
 	shared := viewKey{q.group, keyOf(q.request) != ""}
-	agreed := func() bool { return !q.hasSum || shared.keyed || r.hasSum(q.group, q.sum) }
+	agreed := func() bool { return shared.keyed || r.hasSum(q.group, q.sum) }
 	if !r.deps.Local.IsLeader(q.group) || !agreed() {
 		return nil, false, nil
 	}

@@ -54,9 +54,6 @@ func judge(err error) verdict {
 	}
 }
 
-// ErrOlder is the cause with which [Remote] refuses a read that the other node's version does not know.
-var ErrOlder = errors.New("the other node uses an older peer protocol version that does not support this request")
-
 // errNoRoom is why nothing was sent to another node, which may well lead.
 var errNoRoom = errors.New("too many requests to the destination node are in flight")
 

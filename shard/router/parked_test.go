@@ -161,7 +161,7 @@ func (r movingRemote) Propose(_ shard.NodeID, g shard.GroupID, cmd []byte, c Cal
 	return nil
 }
 
-func (r movingRemote) Read(ctx context.Context, _ shard.NodeID, g shard.GroupID, _ uint32, req []byte) ([]byte, error) {
+func (r movingRemote) Read(ctx context.Context, _ shard.NodeID, g shard.GroupID, req []byte) ([]byte, error) {
 	return r.c.store.ServeRead(ctx, g, req, nil)
 }
 

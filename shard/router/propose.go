@@ -71,7 +71,7 @@ func (r *Router) enqueue(o order) {
 		return
 	}
 	if err := r.Level().Allow(cmd); err != nil {
-		done(fsm.Result{}, err) // an older leader would refuse it for good
+		done(fsm.Result{}, err) // a leader of the previous release would refuse it for good
 		return
 	}
 	if r.closing.Load() {

@@ -140,7 +140,7 @@ func (r *Router) readAt(ctx context.Context, node shard.NodeID, q *read) ([]byte
 	if node == r.deps.Self {
 		return r.answer(ctx, q, nil)
 	}
-	return r.deps.Remote.Read(ctx, node, q.group, uint32(q.Wire), q.req)
+	return r.deps.Remote.Read(ctx, node, q.group, q.req)
 }
 
 // answer appends the answer of a local view that is as fresh as the level asks.

@@ -12,12 +12,12 @@ import (
 // partitioned drops the reads for the nodes that are down.
 type partitioned struct{ testRemote }
 
-func (p partitioned) Read(ctx context.Context, id shard.NodeID, g shard.GroupID, version uint32, req []byte) ([]byte, error) {
+func (p partitioned) Read(ctx context.Context, id shard.NodeID, g shard.GroupID, req []byte) ([]byte, error) {
 	if !p.Up(id) {
 		<-ctx.Done()
 		return nil, ctx.Err()
 	}
-	return p.testRemote.Read(ctx, id, g, version, req)
+	return p.testRemote.Read(ctx, id, g, req)
 }
 
 func TestReadReplicas(t *testing.T) { virtually(t, readReplicas) }

@@ -60,7 +60,7 @@ func (s scriptRemote) Propose(node shard.NodeID, _ shard.GroupID, _ []byte, c Ca
 	s.calls <- attempt{node, c, token}
 	return nil
 }
-func (s scriptRemote) Read(_ context.Context, node shard.NodeID, _ shard.GroupID, _ uint32, _ []byte) ([]byte, error) {
+func (s scriptRemote) Read(_ context.Context, node shard.NodeID, _ shard.GroupID, _ []byte) ([]byte, error) {
 	return s.read(node)
 }
 

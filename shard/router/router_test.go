@@ -1,6 +1,7 @@
 package router
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -373,15 +374,15 @@ func TestServeChecksCommands(t *testing.T) {
 		want chat.Code
 	}{
 		{"good", g, command("room", 1), chat.OK},
-		{"of another group", other, command("room", 1), chat.NotLeader},
+		{"of another group", other, command("room", 1), chat.Moved},
 		{"not a command", g, []byte("GET / HTTP/1.1"), chat.Invalid},
 		{"to the meta group", shard.Meta, command("room", 1), chat.UnknownType},
 	}
 	for _, tt := range tests {
 		ch := make(chan outcome, 1)
 		r.ServePropose(tt.g, tt.cmd, func(res fsm.Result, err error) { ch <- outcome{res, err} })
-		if o := await(t, ch); chat.CodeOf(o.err) != tt.want {
-			t.Errorf("%s: %v, want %q", tt.name, o.err, tt.want)
+		if o := await(t, ch); chat.CodeOf(cmp.Or(o.err, o.res.Err("propose"))) != tt.want {
+			t.Errorf("%s: %+v, want %q", tt.name, o, tt.want)
 		}
 	}
 }

@@ -17,9 +17,7 @@ import (
 // TestChaosWithTwoReleases upgrades, downgrades and finalizes a cluster of the latest release under load, while leaders are killed.
 func TestChaosWithTwoReleases(t *testing.T) {
 	require.Extended(t)
-	all := releases(t)
-	old := all[len(all)-1]
-	old.prepare(t)
+	old := previousRelease(t)
 	cfg := chaos.DefaultConfig()
 	cfg.Binary, cfg.OldBinary, cfg.Dir = clustertest.Binary(t), old.binary, filepath.Join(t.TempDir(), "run")
 	cfg.Seed, cfg.Faults = 1, []string{"downgrade", "finalize", "kill-leader", "upgrade"}

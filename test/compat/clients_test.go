@@ -100,9 +100,7 @@ func testsOf(t *testing.T, old release, pkg string) (names []string) {
 // expects of commands and nodes. CI runs only a part of them (see [runsInCI]).
 func TestOldClients(t *testing.T) {
 	t.Parallel()
-	all := releases(t)
-	old := all[len(all)-1]
-	old.prepare(t)
+	old := previousRelease(t)
 	for _, pkg := range []string{clientTests, nodeTests} {
 		for _, name := range testsOf(t, old, pkg) {
 			if slices.Contains(notForToday, name) {

@@ -12,7 +12,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/service/push/pushtest"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
@@ -99,44 +98,39 @@ func writeLevel2(t *testing.T, c *clustertest.Cluster, n *clustertest.Node, serv
 // alike, and all is still there, and works, once the newest level is in use.
 func TestReleasedContent(t *testing.T) {
 	t.Parallel()
-	newestRelease(t, func(t *testing.T, old release) {
-		t.Helper()
-		if old.level < fsm.Level2 {
-			return // it has entries only, which TestReleasedDirectories compares
-		}
-		open := func(binary string) (*clustertest.Cluster, *clustertest.Node) {
-			c, n := single(t, "segment", binary)
-			unpack(t, stored(old, "segment-stopped.tgz"), n.Dir)
-			n.Start(t, "--push-enabled") // it reaches no target: they are on loopback, which is not allowed
-			return c, n
-		}
-		accept := func(c *clustertest.Cluster, n *clustertest.Node) int { // the invitation expires one day, for both
-			status, _, _ := ask(t, c, n, "hal", "POST", convPath+"/club/accept", `{"code":"`+inviteCode+`"}`)
-			return status
-		}
-		c, n := open(old.binary)
-		want, accepted := readLevel2(t, c, n), accept(c, n)
-		c, n = open(now)
-		got := readLevel2(t, c, n)
-		dropNewFields(got, want)
-		if d := cmp.Diff(want, got); d != "" {
-			t.Errorf("the answers differ (-%s +today):\n%s", old.version, d)
-		}
-		raise(t, c)
-		readLevel2(t, c, n)
-		if got := accept(c, n); got != accepted {
-			t.Errorf("accepting the invitation: %d, and with %s %d", got, old.version, accepted)
-		}
-		for _, r := range []request{
-			{"", "POST", "/v1/login", login},
-			{"ann", "PATCH", convPath + "/club/messages/2", `{"text":"Which kettle?"}`},
-			{"ann", "PUT", convPath + "/club/messages/2/reaction", `{"text":""}`},
-			{"ann", "DELETE", convPath + "/club/messages/4", ""},
-			{"eve", "DELETE", convPath + "/club/messages/3", ""},
-		} {
-			r.must(t, c, n)
-		}
-		n.Stop(t)
-		check(t, n)
-	})
+	old := previousRelease(t)
+	open := func(binary string) (*clustertest.Cluster, *clustertest.Node) {
+		c, n := single(t, "segment", binary)
+		unpack(t, stored(old, "segment-stopped.tgz"), n.Dir)
+		n.Start(t, "--push-enabled") // it reaches no target: they are on loopback, which is not allowed
+		return c, n
+	}
+	accept := func(c *clustertest.Cluster, n *clustertest.Node) int { // the invitation expires one day, for both
+		status, _, _ := ask(t, c, n, "hal", "POST", convPath+"/club/accept", `{"code":"`+inviteCode+`"}`)
+		return status
+	}
+	c, n := open(old.binary)
+	want, accepted := readLevel2(t, c, n), accept(c, n)
+	c, n = open(now)
+	got := readLevel2(t, c, n)
+	dropNewFields(got, want)
+	if d := cmp.Diff(want, got); d != "" {
+		t.Errorf("the answers differ (-%s +today):\n%s", old.version, d)
+	}
+	raise(t, c)
+	readLevel2(t, c, n)
+	if got := accept(c, n); got != accepted {
+		t.Errorf("accepting the invitation: %d, and with %s %d", got, old.version, accepted)
+	}
+	for _, r := range []request{
+		{"", "POST", "/v1/login", login},
+		{"ann", "PATCH", convPath + "/club/messages/2", `{"text":"Which kettle?"}`},
+		{"ann", "PUT", convPath + "/club/messages/2/reaction", `{"text":""}`},
+		{"ann", "DELETE", convPath + "/club/messages/4", ""},
+		{"eve", "DELETE", convPath + "/club/messages/3", ""},
+	} {
+		r.must(t, c, n)
+	}
+	n.Stop(t)
+	check(t, n)
 }

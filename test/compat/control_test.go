@@ -23,9 +23,8 @@ func TestControls(t *testing.T) {
 	} {
 		t.Run(tt.sabotage, func(t *testing.T) {
 			t.Parallel()
-			oldest := releases(t)[0]
-			oldest.prepare(t) // skips this test, rather than the one in the subprocess, if the git history is missing
-			cmd := exec.Command(os.Args[0], "-test.run=^TestRollingUpgrade$/"+oldest.version)
+			previousRelease(t) // skips this test, rather than the one in the subprocess, if the git history is missing
+			cmd := exec.Command(os.Args[0], "-test.run=^TestRollingUpgrade$")
 			cmd.Env = append(os.Environ(), clustertest.BinEnv+"="+clustertest.Sabotaged(t), "CHATNODE_SABOTAGE="+tt.sabotage)
 			out, err := cmd.CombinedOutput()
 			if err == nil || !strings.Contains(string(out), tt.says) {

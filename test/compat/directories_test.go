@@ -11,7 +11,6 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
@@ -21,58 +20,50 @@ import (
 // [TestStoredDirectories] compares the content of the directories.
 func TestReleasedDirectories(t *testing.T) {
 	t.Parallel()
-	eachRelease(t, func(t *testing.T, old release) {
+	old := previousRelease(t)
+	eachDirectory(t, func(t *testing.T, logKind, name string) {
 		t.Helper()
-		eachDirectory(t, func(t *testing.T, logKind, name string) {
-			t.Helper()
-			if logKind != "segment" { // not the default; TestStoredDirectories opens it in CI
-				require.Extended(t)
+		if logKind != "segment" { // not the default; TestStoredDirectories opens it in CI
+			require.Extended(t)
+		}
+		c, n := single(t, logKind, now)
+		unpack(t, stored(old, name+".tgz"), n.Dir)
+		want := recorded(t, old, name)
+		for i, binary := range []string{now, old.binary, now} {
+			n.Binary = binary
+			n.Start(t)
+			ack, err := dial(t, c, owner, n.URL()).Send(t.Context(), client.Message{Conv: conversation, Text: "more"})
+			if want := chat.Seq(len(want.Entries) + i + 1); err != nil || ack.Seq != want {
+				t.Fatalf("start %d: appended at %d, want %d: %v", i+1, ack.Seq, want, err)
 			}
-			c, n := single(t, logKind, now)
-			unpack(t, stored(old, name+".tgz"), n.Dir)
-			want := recorded(t, old, name)
-			for i, binary := range []string{now, old.binary, now} {
-				n.Binary = binary
-				n.Start(t)
-				ack, err := dial(t, c, owner, n.URL()).Send(t.Context(), client.Message{Conv: conversation, Text: "more"})
-				if want := chat.Seq(len(want.Entries) + i + 1); err != nil || ack.Seq != want {
-					t.Fatalf("start %d: appended at %d, want %d: %v", i+1, ack.Seq, want, err)
-				}
-				entries := tail(t, c, n)
-				if len(entries) != int(ack.Seq) {
-					t.Fatalf("start %d: %d entries, want %d", i+1, len(entries), ack.Seq)
-				}
-				dropNewFields(entries, want.Entries)
-				if d := cmp.Diff(want.Entries, entries[:len(want.Entries)]); d != "" {
-					t.Errorf("start %d: tail prints different entries (-recorded +printed):\n%s", i+1, d)
-				}
-				n.Stop(t)
+			entries := tail(t, c, n)
+			if len(entries) != int(ack.Seq) {
+				t.Fatalf("start %d: %d entries, want %d", i+1, len(entries), ack.Seq)
 			}
-			if logKind == "segment" { // finalizing does not depend on the kind of log
-				raisesDirectory(t, c, n, old)
+			dropNewFields(entries, want.Entries)
+			if d := cmp.Diff(want.Entries, entries[:len(want.Entries)]); d != "" {
+				t.Errorf("start %d: tail prints different entries (-recorded +printed):\n%s", i+1, d)
 			}
-		})
+			n.Stop(t)
+		}
+		if logKind == "segment" { // finalizing does not depend on the kind of log
+			raisesDirectory(t, c, n, old)
+		}
 	})
 }
 
-// raisesDirectory puts the newest level to use. What was written before there were marks counts
-// as read, and nobody can register as a user of before.
+// raisesDirectory puts the newest level to use. Nothing counts as read afterward, and nobody can register as a user of before.
 func raisesDirectory(t *testing.T, c *clustertest.Cluster, n *clustertest.Node, old release) {
 	t.Helper()
 	n.Start(t)
-	unread := map[chat.UserID]uint64{owner: 0, "cay": 0}
-	taken := []chat.UserID{"bob", "cay"} // bob has left
-	if old.level >= fsm.Level2 {
-		unread["cay"] = feedOf(t, c, n, "cay")[conversation].Unread
-		taken = []chat.UserID{owner, "dan", "gus"} // from this level on, being written to takes no name
-	}
+	unread := map[chat.UserID]uint64{owner: 0, "cay": feedOf(t, c, n, "cay")[conversation].Unread}
 	raise(t, c)
 	for user, want := range unread {
 		if row, ok := feedOf(t, c, n, user)[conversation]; !ok || row.Unread != want {
 			t.Errorf("the feed of %s has %+v, want the conversation with %d unread", user, row, want)
 		}
 	}
-	for _, user := range taken {
+	for _, user := range []chat.UserID{owner, "dan", "gus"} {
 		keepsName(t, c, n, user)
 	}
 	n.Stop(t)
@@ -84,22 +75,20 @@ func raisesDirectory(t *testing.T, c *clustertest.Cluster, n *clustertest.Node, 
 // use: the released version opens it.
 func TestWayBack(t *testing.T) {
 	t.Parallel()
-	eachRelease(t, func(t *testing.T, old release) {
-		t.Helper()
-		c, n := single(t, "segment", now)
-		unpack(t, stored(old, "segment-stopped.tgz"), n.Dir)
-		n.Start(t)
-		to := t.TempDir()
-		command(t, n, "backup", to, "--addr", n.URL(), "--token", c.AdminToken(t))
-		n.Stop(t)
-		c, n = single(t, "segment", now)
-		command(t, n, "restore", to, "--data-dir", n.Dir, "--node-id", n.ID)
-		n.Binary = old.binary
-		n.Start(t)
-		if got, want := len(tail(t, c, n)), len(recorded(t, old, "segment-stopped").Entries); got != want {
-			t.Errorf("%d entries, want %d", got, want)
-		}
-	})
+	old := previousRelease(t)
+	c, n := single(t, "segment", now)
+	unpack(t, stored(old, "segment-stopped.tgz"), n.Dir)
+	n.Start(t)
+	to := t.TempDir()
+	command(t, n, "backup", to, "--addr", n.URL(), "--token", c.AdminToken(t))
+	n.Stop(t)
+	c, n = single(t, "segment", now)
+	command(t, n, "restore", to, "--data-dir", n.Dir, "--node-id", n.ID)
+	n.Binary = old.binary
+	n.Start(t)
+	if got, want := len(tail(t, c, n)), len(recorded(t, old, "segment-stopped").Entries); got != want {
+		t.Errorf("%d entries, want %d", got, want)
+	}
 }
 
 // single makes a cluster of one node that is not started yet.
@@ -145,52 +134,22 @@ func tail(t *testing.T, c *clustertest.Cluster, n *clustertest.Node) []any {
 // TestBackupOfARelease restores what a released version has saved, from where today's version has added an increment.
 func TestBackupOfARelease(t *testing.T) {
 	t.Parallel()
-	newestRelease(t, func(t *testing.T, old release) {
-		t.Helper()
-		if old.level < 2 {
-			return // it made no backups
-		}
-		c, n := single(t, "segment", old.binary)
-		unpack(t, stored(old, "segment-stopped.tgz"), n.Dir)
-		n.Start(t)
-		to := t.TempDir()
-		command(t, n, "backup", to, "--addr", n.URL(), "--token", c.AdminToken(t))
-		n.Stop(t)
-		n.Binary = now
-		n.Start(t)
-		command(t, n, "backup", to, "--incremental", "--addr", n.URL(), "--token", c.AdminToken(t))
-		n.Stop(t)
-		c, n = single(t, "segment", now)
-		command(t, n, "backup", "verify", to)
-		command(t, n, "restore", to, "--data-dir", n.Dir, "--node-id", n.ID)
-		n.Start(t)
-		if got, want := len(tail(t, c, n)), len(recorded(t, old, "segment-stopped").Entries); got != want {
-			t.Errorf("%d entries, want %d", got, want)
-		}
-	})
-}
-
-// TestReleasedBackupCommand runs the released command against an upgraded node. It must keep its own destination, and must not touch one
-// with shared tables.
-func TestReleasedBackupCommand(t *testing.T) {
-	t.Parallel()
-	old := releaseAt(t, fsm.Level7)
-	c, n := single(t, "segment", now)
+	old := previousRelease(t)
+	c, n := single(t, "segment", old.binary)
 	unpack(t, stored(old, "segment-stopped.tgz"), n.Dir)
 	n.Start(t)
-	raise(t, c)
 	to := t.TempDir()
-	take := []string{"backup", to, "--json", "--addr", n.URL(), "--token", c.AdminToken(t)}
-	for _, binary := range []string{old.binary, clustertest.Binary(t), old.binary} {
-		if out, errs, code := clustertest.RunBinary(t, binary, take...); code != 0 || strings.Contains(out, `"tables"`) {
-			t.Fatalf("%s exited with %d: %s%s", binary, code, out, errs)
-		}
+	command(t, n, "backup", to, "--addr", n.URL(), "--token", c.AdminToken(t))
+	n.Stop(t)
+	n.Binary = now
+	n.Start(t)
+	command(t, n, "backup", to, "--incremental", "--addr", n.URL(), "--token", c.AdminToken(t))
+	n.Stop(t)
+	c, n = single(t, "segment", now)
+	command(t, n, "backup", "verify", to)
+	command(t, n, "restore", to, "--data-dir", n.Dir, "--node-id", n.ID)
+	n.Start(t)
+	if got, want := len(tail(t, c, n)), len(recorded(t, old, "segment-stopped").Entries); got != want {
+		t.Errorf("%d entries, want %d", got, want)
 	}
-	command(t, n, append(take, "--layout", "tables")...)
-	for _, args := range [][]string{take, {"backup", "prune", to, "--keep", "1ms"}} {
-		if _, errs, code := clustertest.RunBinary(t, old.binary, args...); code == 0 || !strings.Contains(errs, "newer version") {
-			t.Errorf("after the switch, the released command exited with %d: %s", code, errs)
-		}
-	}
-	command(t, n, "backup", "verify", to, "--deep")
 }

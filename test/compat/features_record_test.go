@@ -294,27 +294,22 @@ func (r recorder) writeExports(level fsm.Level) map[string]any {
 // downgraded, and keeps its data when the upgrade is finalized.
 func TestReleasedFeatures(t *testing.T) {
 	t.Parallel()
-	newestRelease(t, func(t *testing.T, old release) {
-		t.Helper()
-		if old.level < fsm.Level3 {
-			return
-		}
-		dir, want := unpackFeatures(t, old)
-		c, n := featureProcess(t, now, nil)
-		noError(t, os.Rename(filepath.Join(dir, "data"), n.Dir))
-		for _, binary := range []string{now, old.binary} {
-			n.Binary = binary
-			n.Start(t)
-			checkFeatures(t, c, n, dir, want)
-			n.Stop(t)
-		}
-		n.Binary = now
+	old := previousRelease(t)
+	dir, want := unpackFeatures(t, old)
+	c, n := featureProcess(t, now, nil)
+	noError(t, os.Rename(filepath.Join(dir, "data"), n.Dir))
+	for _, binary := range []string{now, old.binary} {
+		n.Binary = binary
 		n.Start(t)
-		raise(t, c)
 		checkFeatures(t, c, n, dir, want)
-		continueFeatures(t, c, n, dir, want)
 		n.Stop(t)
-		check(t, n)
-		staysOut(t, n, old)
-	})
+	}
+	n.Binary = now
+	n.Start(t)
+	raise(t, c)
+	checkFeatures(t, c, n, dir, want)
+	continueFeatures(t, c, n, dir, want)
+	n.Stop(t)
+	check(t, n)
+	staysOut(t, n, old)
 }

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"os"
 	"strings"
 	"sync"
 	"testing"
@@ -19,21 +18,9 @@ import (
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
-// quietConvs returns how many conversations [fillQuiet] creates in a cluster at the given level.
-func quietConvs(level fsm.Level) int {
-	if os.Getenv("CHATNODE_SLOW") != "" {
-		return 30_000
-	}
-	if level >= fsm.Level3 {
-		return 100 // finalizing does not rewrite them, so there is no backfill to interrupt
-	}
-	return 2000
-}
-
 func quiet(i int) chat.ConvID { return chat.ConvID(fmt.Sprintf("quiet-%d", i)) }
 
-// fillQuiet makes conversations with a message each. Nothing happens in them later, so they
-// get their rows for feeds by Backfill only, which takes a second or two for so many.
+// fillQuiet makes conversations with a message each, in which nothing happens later.
 func fillQuiet(t *testing.T, c *clustertest.Cluster, level fsm.Level) {
 	t.Helper()
 	sdk := dial(t, c, today, c.Addrs()...)
@@ -61,125 +48,53 @@ func fillQuiet(t *testing.T, c *clustertest.Cluster, level fsm.Level) {
 	}
 }
 
-// refusesNews asks a node of the current version for features above the cluster's feature level. Each rejection must say how to
-// enable the feature, and the older nodes must keep running.
-func refusesNews(t *testing.T, c *clustertest.Cluster, n *clustertest.Node, level fsm.Level) {
+// checkQuiet checks that a node lists the conversations of [fillQuiet]. What was written before there were read positions counts as read.
+func checkQuiet(t *testing.T, c *clustertest.Cluster, n *clustertest.Node, from fsm.Level) {
 	t.Helper()
-	if level >= fsm.Level9 {
-		return // no request needs level 10
+	unread := uint64(1)
+	if from == fsm.Level1 {
+		unread = 0
 	}
-	expectation{request{operator, "GET", "/v1/admin/users?filter=unlinked", ""}, http.StatusBadRequest, "level 9"}.check(t, c, n)
-	if level >= fsm.Level8 {
-		return
-	}
-	poll := request{today, "POST", "/v1/conversations/tea/messages", `{"text":"Which tea?","poll":{"options":["Green","Black"]}}`}
-	expectation{poll, http.StatusBadRequest, "level 8"}.check(t, c, n)
-	if level >= fsm.Level7 {
-		return
-	}
-	if level >= fsm.Level4 {
-		status, answer, err := ask(t, c, n, today, "POST", "/v1/conversations/tea/incoming/5f0c2a9e41b7/takeover", "")
-		if status != http.StatusBadRequest || !strings.Contains(answer, "level 7") {
-			t.Errorf("taking over a webhook on %s at level %d returned %d %s %v, want 400 and the required level", n.ID, level, status, answer, err)
-		}
-	}
-	if level >= fsm.Level6 {
-		return
-	}
-	for _, r := range []request{
-		{today, "PATCH", "/v1/conversations/tea", `{"pin_messages":"members"}`},
-		{operator, "POST", "/v1/admin/workspace", `{"name":"Tea House"}`},
-	} {
-		if status, answer, err := ask(t, c, n, r.user, r.method, r.path, r.body); status != http.StatusBadRequest || !strings.Contains(answer, "level 6") {
-			t.Errorf("%v on %s at level %d returned %d %s %v, want 400 and the required level", r, n.ID, level, status, answer, err)
-		}
-	}
-	if level >= fsm.Level5 {
-		return
-	}
-	status, answer, err := ask(t, c, n, today, "PATCH", "/v1/conversations/tea", `{"members_max":200}`)
-	if status != http.StatusBadRequest || !strings.Contains(answer, "level 5") {
-		t.Errorf("changing members_max on %s at level %d returned %d %s %v, want 400 and the required level", n.ID, level, status, answer, err)
-	}
-	if level >= fsm.Level4 {
-		return
-	}
-	status, answer, err = ask(t, c, n, today, "PATCH", "/v1/conversations/tea", `{"post":"admins"}`)
-	if status != http.StatusBadRequest || !strings.Contains(answer, "level 4") {
-		t.Errorf("setting post on %s at level %d returned %d %s %v, want 400 and the required level", n.ID, level, status, answer, err)
-	}
-	if level >= fsm.Level3 {
-		return
-	}
-	refusesFiles(t, c, n)
-	if level >= fsm.Level2 {
-		return
-	}
-	for _, tt := range []struct {
-		user         chat.UserID
-		method, path string
-		body         string
-		status       int
-	}{
-		{today, "GET", "/v1/feed", "", http.StatusServiceUnavailable},
-		{today, "POST", "/v1/marks", `{"marks":[{"conv":"tea","read":1},{"conv":"work","read":1}]}`, http.StatusServiceUnavailable},
-		{today, "PATCH", "/v1/feed/tea", `{"pinned":true}`, http.StatusServiceUnavailable},
-		{today, "PATCH", "/v1/feed/work", `{"pinned":true}`, http.StatusServiceUnavailable},
-		{today, "POST", "/v1/conversations/tea/members", fmt.Sprintf(`{"changes":[{"user":%q,"role":"writer"}]}`, foreign), http.StatusBadRequest},
-		{foreign, "GET", "/v1/conversations/tea", "", http.StatusForbidden},
-		{"", "POST", "/v1/login", `{"user":"today","password":"correct horse"}`, http.StatusServiceUnavailable},
-		{today, "PUT", "/v1/profile", `{"name":"Today"}`, http.StatusServiceUnavailable},
-	} {
-		status, answer, err := ask(t, c, n, tt.user, tt.method, tt.path, tt.body)
-		if err != nil || status != tt.status || !strings.Contains(answer, "chatnode upgrade") && !strings.Contains(answer, "update it") {
-			t.Errorf("%s %s at level 1, asked %s: %d %s %v, want %d and what helps", tt.method, tt.path, n.ID, status, answer, err, tt.status)
+	rows := feedOf(t, c, n, silent)
+	for i := range quietConvs(from) {
+		if row, ok := rows[quiet(i)]; !ok || row.Unread != unread {
+			t.Fatalf("the feed that %s gives has %+v for %s, want %d unread", n.ID, row, quiet(i), unread)
 		}
 	}
 }
 
-// raise puts the newest level to use, as an operator does.
+// tryCommand runs an admin command of the current version against a node.
+func tryCommand(t *testing.T, c *clustertest.Cluster, n *clustertest.Node, args ...string) error {
+	t.Helper()
+	if out, errs, code := clustertest.Run(t, append(args, "--addr", n.URL(), "--token", c.AdminToken(t))...); code != 0 {
+		return fmt.Errorf("code %d: %s%s", code, out, errs)
+	}
+	return nil
+}
+
+// raise puts the newest level to use, as an operator does. The command is refused while a busy node is late with its status.
 func raise(t *testing.T, c *clustertest.Cluster) {
 	t.Helper()
-	clustertest.Until(t, "the upgrade is finalized", func() error { // it is refused while a busy node is late with its status
-		out, errs, code := clustertest.Run(t, "upgrade", "--finalize", "--addr", c.Nodes[0].URL(), "--token", c.AdminToken(t))
-		if code != 0 {
-			return fmt.Errorf("code %d: %s%s", code, out, errs)
-		}
-		return nil
-	})
+	clustertest.Until(t, "the upgrade is finalized", func() error { return tryCommand(t, c, c.Nodes[0], "upgrade", "--finalize") })
 }
 
-// finalize raises the cluster to the newest level and kills a leader while the old
-// conversations get their new rows. What was written before there were marks counts as read; later
-// messages stay unread.
+// finalize raises the cluster to the newest level, and kills a leader at once. No message counts as read afterward.
 func finalize(t *testing.T, c *clustertest.Cluster, talk *talk, from fsm.Level) {
 	t.Helper()
-	before, unread := talk.heads(t), uint64(0)
-	if from >= fsm.Level2 {
-		unread = 1
-	}
-	leader := c.Leader(t, 1)
+	before, leader := talk.heads(t), c.Leader(t, 1)
 	raise(t, c)
-	status, answer, err := ask(t, c, leader, silent, "GET", "/v1/feed", "")
 	leader.Kill(t)
-	if err != nil || status == http.StatusOK {
-		t.Logf("all conversations had their rows before the leader was killed: %d %.200s %v", status, answer, err)
-	}
 	leader.Start(t)
 	c.WaitHealthy(t)
 	talk.joinedBy(t, foreign)
 	talk.goesOn(t)
 
 	for _, n := range c.Nodes {
+		checkQuiet(t, c, n, from)
 		rows := feedOf(t, c, n, silent)
-		for i := range quietConvs(from) {
-			if row, ok := rows[quiet(i)]; !ok || row.Unread != unread {
-				t.Fatalf("the feed that %s gives has %+v for %s, want %d unread", n.ID, row, quiet(i), unread)
-			}
-		}
 		for conv, head := range before {
-			if row := rows[conv]; (row.Read >= head) != (from < fsm.Level2) {
-				t.Errorf("the feed that %s gives has %+v for %s, which had %d entries at level %d", n.ID, row, conv, head, from)
+			if row := rows[conv]; row.Read >= head {
+				t.Errorf("the feed that %s gives has %+v for %s, which had %d entries", n.ID, row, conv, head)
 			}
 		}
 	}
@@ -191,13 +106,9 @@ func staysOut(t *testing.T, n *clustertest.Node, old release) {
 	if old.level == fsm.LevelMax {
 		return // it knows that level
 	}
-	advice := "start the newer version"
-	if old.level == fsm.Level1 {
-		advice = "use the newer binary"
-	}
 	n.Binary = old.binary
 	n.Launch(t)
-	if code := n.Wait(t); code != 1 || !strings.Contains(n.Tail(1), advice) {
+	if code := n.Wait(t); code != 1 || !strings.Contains(n.Tail(1), "start the newer version") {
 		t.Errorf("%s ended with %d: %s", old.version, code, n.Tail(1))
 	}
 }

@@ -5,7 +5,7 @@ package compat
 import (
 	"testing"
 
-	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
@@ -15,61 +15,58 @@ import (
 // No client misses an entry, and nothing is lost or doubled.
 func TestReleasedClientsOnFrontends(t *testing.T) {
 	t.Parallel()
-	extendedReleases(t, func(t *testing.T, old release) {
+	require.Extended(t)
+	old := previousRelease(t)
+	c := clustertest.New(t, clustertest.Config{Groups: 2})
+	for range 3 {
+		n := c.Add(t)
+		n.Binary = old.binary
+		n.Start(t)
+	}
+	c.WaitHealthy(t)
+	upgrade := func(n *clustertest.Node) {
 		t.Helper()
-		c := clustertest.New(t, clustertest.Config{Groups: 2})
-		for range 3 {
-			n := c.Add(t)
-			n.Binary = old.binary
-			n.Start(t)
-		}
+		n.Stop(t)
+		n.Binary = now
+		n.Start(t)
 		c.WaitHealthy(t)
-		upgrade := func(n *clustertest.Node) {
-			t.Helper()
-			n.Stop(t)
-			n.Binary = now
-			n.Start(t)
-			c.WaitHealthy(t)
-		}
-		upgrade(c.Nodes[0])
-		first, second := c.AddFrontend(t), c.AddFrontend(t)
-		first.Start(t) // beside old nodes
-		second.Start(t)
-		talk := startTalkAt(t, c, old, []string{first.URL(), second.URL()}, "tea", "work")
-		upgrade(c.Nodes[1])
-		talk.goesOn(t)
-		upgrade(c.Nodes[2])
-		talk.goesOn(t)
+	}
+	upgrade(c.Nodes[0])
+	first, second := c.AddFrontend(t), c.AddFrontend(t)
+	first.Start(t) // beside old nodes
+	second.Start(t)
+	talk := startTalkAt(t, c, old, []string{first.URL(), second.URL()}, "tea", "work")
+	upgrade(c.Nodes[1])
+	talk.goesOn(t)
+	upgrade(c.Nodes[2])
+	talk.goesOn(t)
 
-		for _, f := range c.Frontends {
-			f.Kill(t)
-			f.Start(t)
-			talk.goesOn(t)
-		}
-		leader := c.Leader(t, 1)
-		leader.Kill(t)
+	for _, f := range c.Frontends {
+		f.Kill(t)
+		f.Start(t)
 		talk.goesOn(t)
-		leader.Start(t)
-		for _, n := range c.Nodes {
-			n.Kill(t)
-		}
-		for _, n := range c.Nodes {
-			n.Launch(t)
-		}
-		c.WaitHealthy(t)
-		talk.goesOn(t)
-		for _, off := range []string{"--off=false", "--off"} {
-			command(t, c.Nodes[0], "drain", first.ID, off, "--addr", c.Nodes[0].URL(), "--token", c.AdminToken(t))
-		}
-		talk.goesOn(t)
-		first.Stop(t)
-		first.Start(t)
-		raise(t, c)
-		talk.goesOn(t)
-		if all := releases(t); old.level == fsm.Level2 || old.version == all[len(all)-1].version {
-			command(t, c.Nodes[0], "certs", "enable", "--wait", "5m", "--addr", c.Nodes[0].URL(), "--token", c.AdminToken(t))
-			talk.goesOn(t)
-		}
-		talk.end(t)
-	})
+	}
+	leader := c.Leader(t, 1)
+	leader.Kill(t)
+	talk.goesOn(t)
+	leader.Start(t)
+	for _, n := range c.Nodes {
+		n.Kill(t)
+	}
+	for _, n := range c.Nodes {
+		n.Launch(t)
+	}
+	c.WaitHealthy(t)
+	talk.goesOn(t)
+	for _, off := range []string{"--off=false", "--off"} {
+		command(t, c.Nodes[0], "drain", first.ID, off, "--addr", c.Nodes[0].URL(), "--token", c.AdminToken(t))
+	}
+	talk.goesOn(t)
+	first.Stop(t)
+	first.Start(t)
+	raise(t, c)
+	talk.goesOn(t)
+	command(t, c.Nodes[0], "certs", "enable", "--wait", "5m", "--addr", c.Nodes[0].URL(), "--token", c.AdminToken(t))
+	talk.goesOn(t)
+	talk.end(t)
 }

@@ -3,6 +3,7 @@
 package compat
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -16,11 +17,9 @@ import (
 // TestReleasedAccountsAreRecognized covers what a release at feature level 4 did not record: mappings, deletions, addresses and times.
 func TestReleasedAccountsAreRecognized(t *testing.T) {
 	t.Parallel()
-	old := releaseAt(t, fsm.Level4)
-	c, n := single(t, "segment", old.binary)
-	n.Start(t)
-	c.WaitHealthy(t)
-	binary, dir := old.binary, t.TempDir()
+	var c *clustertest.Cluster
+	var n *clustertest.Node
+	dir := t.TempDir()
 	write := func(name, format string, args ...any) {
 		noError(t, os.MkdirAll(filepath.Dir(filepath.Join(dir, name)), 0o700))
 		noError(t, os.WriteFile(filepath.Join(dir, name), fmt.Appendf(nil, format, args...), 0o600))
@@ -28,7 +27,7 @@ func TestReleasedAccountsAreRecognized(t *testing.T) {
 	expect := func(command string, want ...string) {
 		t.Helper()
 		args := append(strings.Fields(strings.ReplaceAll(command, "./", dir+"/")), "--addr", n.URL(), "--token", c.AdminToken(t))
-		stdout, stderr, code := clustertest.RunBinary(t, binary, args...)
+		stdout, stderr, code := clustertest.RunBinary(t, cmp.Or(n.Binary, clustertest.Binary(t)), args...)
 		for _, part := range want {
 			if got := fmt.Sprint(stdout, stderr, "exit ", code); !strings.Contains(got, part) {
 				t.Fatalf("%s does not print %q:\n%s", command, part, got)
@@ -51,21 +50,16 @@ func TestReleasedAccountsAreRecognized(t *testing.T) {
 	mattermost("mia", "n@example.org")
 	write("bob.csv", "bob,robert")
 	write("noah.csv", "noah,noah")
-	expect("user add robert --link", "exit 0")
-	expect("import slack ./slack --users ./bob.csv", "exit 0")
-	expect("import mattermost ./import.jsonl", "exit 0")
-
-	binary = clustertest.Binary(t)
-	expect("import slack ./slack --users ./bob.csv --links ./links.csv", "wrote 2 ", "exit 0")
-	n.Stop(t)
-	n.Binary = now
-	n.Start(t)
-	expect("import slack ./slack", "U2 would get a new account")
+	c, n, _ = upgradedNode(t, fsm.Level4, "accounts", func(recording *clustertest.Cluster, old *clustertest.Node, _ string) {
+		c, n = recording, old
+		n.Start(t)
+		c.WaitHealthy(t)
+		expect("user add robert --link", "exit 0")
+		expect("import slack ./slack --users ./bob.csv", "exit 0")
+		expect("import mattermost ./import.jsonl", "exit 0")
+		expect("user delete cy --erase", "exit 0")
+	})
 	slack(2, "anna", "cy")
-	expect("import slack ./slack --users ./bob.csv", "they require feature level 5", "exit 0")
-	expect("user links", "wrote 5 ")
-	expect("user delete cy --erase --yes", "exit 0")
-	raise(t, c)
 
 	expect("import slack ./slack", "match no user of this export: robert.")
 	slack(1, "anna", "cy")

@@ -15,7 +15,6 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -95,8 +94,8 @@ func (m *modern) writeInPrivate(c *clustertest.Cluster) {
 }
 
 // TestReleasedSDKsSeeEveryMessage: programs with a released SDK read, subscribe to and prove a history with thread-only
-// answers, @all, forwards, previews, saved messages and files. The only type that 0.1.0 does not know is that of the one
-// erased answer, as with any deleted message. None can prove the message whose preview was removed. They see no private conversation.
+// answers, @all, forwards, previews, saved messages and files.
+// It cannot prove the message whose preview was removed. It sees no private conversation.
 func TestReleasedSDKsSeeEveryMessage(t *testing.T) {
 	t.Parallel()
 	site := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "<title>Green tea</title>") }))
@@ -111,31 +110,27 @@ func TestReleasedSDKsSeeEveryMessage(t *testing.T) {
 		info, err := m.sdk.Info(t.Context(), conv)
 		heads[conv] = int(m.must(chat.Ack{Seq: info.Head}, err))
 	}
-	eachRelease(t, func(t *testing.T, old release) {
+	old := previousRelease(t)
+	lines := func(name string) []string {
 		t.Helper()
-		lines := func(name string) []string {
-			t.Helper()
-			out, err := exec.CommandContext(t.Context(), program(t, old, name), c.Nodes[0].URL(), c.Token(t, owner), conversation, string(saved)).CombinedOutput()
-			if err != nil {
-				t.Fatalf("%s: %v\n%s", name, err, out)
-			}
-			return slices.Sorted(slices.Values(strings.Split(strings.TrimSpace(string(out)), "\n")))
+		out, err := exec.CommandContext(t.Context(), program(t, old, name), c.Nodes[0].URL(), c.Token(t, owner), conversation, string(saved)).CombinedOutput()
+		if err != nil {
+			t.Fatalf("%s: %v\n%s", name, err, out)
 		}
-		ways, unknown, want := []string{"history", "subscription"}, 2, []string(nil)
-		if old.level > fsm.Level1 {
-			ways, unknown, want = append(ways, "messages"), 1, []string{"feed " + conversation, "feed " + string(saved)}
+		return slices.Sorted(slices.Values(strings.Split(strings.TrimSpace(string(out)), "\n")))
+	}
+	const unknown = 1
+	want := []string{"feed " + conversation, "feed " + string(saved)}
+	for _, way := range []string{"history", "subscription", "messages"} {
+		for _, message := range m.messages {
+			want = append(want, way+" "+message)
 		}
-		for _, way := range ways {
-			for _, message := range m.messages {
-				want = append(want, way+" "+message)
-			}
-		}
-		if diff := cmp.Diff(slices.Sorted(slices.Values(want)), lines("see")); diff != "" {
-			t.Errorf("what it sees (-want +got):\n%s", diff)
-		}
-		want = []string{fmt.Sprint(conversation, " ", heads[conversation]-unknown, " ", unknown), fmt.Sprint(saved, " ", heads[saved], " 0")}
-		if diff := cmp.Diff(slices.Sorted(slices.Values(want)), lines("verify")); diff != "" {
-			t.Errorf("entries that it proves, and that it does not know (-want +got):\n%s", diff)
-		}
-	})
+	}
+	if diff := cmp.Diff(slices.Sorted(slices.Values(want)), lines("see")); diff != "" {
+		t.Errorf("what it sees (-want +got):\n%s", diff)
+	}
+	want = []string{fmt.Sprint(conversation, " ", heads[conversation]-unknown, " ", unknown), fmt.Sprint(saved, " ", heads[saved], " 0")}
+	if diff := cmp.Diff(slices.Sorted(slices.Values(want)), lines("verify")); diff != "" {
+		t.Errorf("entries that it proves, and that it does not know (-want +got):\n%s", diff)
+	}
 }

@@ -9,6 +9,7 @@ import (
 	"hash/crc32"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"testing"
 	"time"
@@ -27,8 +28,15 @@ func TestRecord(t *testing.T) {
 	if !*write {
 		return
 	}
-	newestRelease(t, func(t *testing.T, old release) {
+	eachStoredRelease(t, func(t *testing.T, old release) {
 		t.Helper()
+		old.prepare(t)
+		if _, err := os.Stat(stored(old, "cluster.json")); err != nil && slices.Contains(clusterLevels, old.level) {
+			writeCluster(t, old)
+		}
+		if _, err := os.Stat(stored(old, "backup.tgz")); err != nil && old.level == fsm.Level2 { // later ones are in features.tgz
+			writeBackup(t, old)
+		}
 		if _, err := os.Stat(stored(old, "bolt-killed.json")); err != nil { // the last that it writes
 			writeDirectories(t, old)
 		}
@@ -99,6 +107,44 @@ func writeDirectories(t *testing.T, old release) {
 			}
 		}
 	}
+}
+
+// upgradedNode returns a running, finalized node on data that the release of a level has written. The archive NAME.tgz has that data, and the
+// files that `record` has left in dir. With -write, a missing archive is recorded first.
+func upgradedNode(
+	t *testing.T, level fsm.Level, name string, record func(c *clustertest.Cluster, n *clustertest.Node, dir string),
+) (c *clustertest.Cluster, n *clustertest.Node, dir string) {
+	t.Helper()
+	old := releaseAt(t, level)
+	archive := stored(old, name+".tgz")
+	if _, err := os.Stat(archive); err != nil && *write {
+		old.prepare(t)
+		c, n := single(t, "segment", old.binary)
+		dir := t.TempDir()
+		record(c, n, dir)
+		n.Stop(t)
+		noError(t, os.Rename(n.Dir, filepath.Join(dir, "data")))
+		pack(t, dir, archive)
+	}
+	dir = t.TempDir()
+	unpack(t, archive, dir)
+	c, n = single(t, "segment", now)
+	noError(t, os.Rename(filepath.Join(dir, "data"), n.Dir))
+	n.Launch(t)
+	raise(t, c)
+	n.WaitReady(t)
+	return c, n, dir
+}
+
+// writeBackup has a released binary back up its stored data directory.
+func writeBackup(t *testing.T, old release) {
+	t.Helper()
+	c, n := single(t, "segment", old.binary)
+	unpack(t, stored(old, "segment-stopped.tgz"), n.Dir)
+	n.Start(t)
+	dir := t.TempDir()
+	command(t, n, "backup", filepath.Join(dir, "backup"), "--addr", n.URL(), "--token", c.AdminToken(t))
+	pack(t, dir, stored(old, "backup.tgz"))
 }
 
 // awaitIdle waits until the Raft logs have stopped growing. Some jobs, such as revoking a disabled user's links, start after a delay.

@@ -3,6 +3,7 @@
 package compat
 
 import (
+	"path/filepath"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -10,26 +11,44 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
-// TestBackupOfAReleaseOnThreeNodes restores each release's own backup with chatnode init, and then finalizes the upgrade.
-func TestBackupOfAReleaseOnThreeNodes(t *testing.T) {
+// TestStoredBackupsOnThreeNodes restores each release's own backup with chatnode init, which raises it to the served level, and then
+// finalizes the upgrade. CI restores only the oldest backup, and those of the others into one directory ([TestStoredBackup]).
+func TestStoredBackupsOnThreeNodes(t *testing.T) {
 	t.Parallel()
-	extendedReleases(t, func(t *testing.T, old release) {
+	eachStoredRelease(t, func(t *testing.T, old release) {
 		t.Helper()
-		if old.level < fsm.Level2 {
+		var dir string
+		switch old.level {
+		case fsm.Level1:
 			return // it made no backups
+		case fsm.Level2:
+			dir = t.TempDir()
+			extract(t, stored(old, "backup.tgz"), dir)
+		default:
+			require.Extended(t)
+			dir, _ = unpackFeatures(t, old)
 		}
-		source, n := single(t, "segment", old.binary)
-		unpack(t, stored(old, "segment-stopped.tgz"), n.Dir)
-		n.Start(t)
-		dest := t.TempDir()
-		command(t, n, "backup", dest, "--addr", n.URL(), "--token", source.AdminToken(t))
-		n.Stop(t)
+		dest := filepath.Join(dir, "backup")
 		t.Run("same groups", func(t *testing.T) { restoreOnThreeNodes(t, old, dest) })
-		t.Run("more groups", func(t *testing.T) { restoreOnThreeNodes(t, old, dest, "--groups", "3") })
+		t.Run("more groups", func(t *testing.T) { restoreOnThreeNodes(t, old, dest, "--groups", "5") })
 	})
+}
+
+// storedEntries returns the entries of [conversation] in a release's stored backup.
+func storedEntries(t *testing.T, old release) []any {
+	t.Helper()
+	if old.level == fsm.Level2 {
+		return recorded(t, old, "segment-stopped").Entries
+	}
+	var want struct {
+		Responses map[string]struct{ Entries []any }
+	}
+	readJSON(t, stored(old, "features.json"), &want)
+	return want.Responses["bob "+convPath+"/tea/entries?after=0"].Entries
 }
 
 func restoreOnThreeNodes(t *testing.T, old release, dest string, flags ...string) {
@@ -40,8 +59,8 @@ func restoreOnThreeNodes(t *testing.T, old release, dest string, flags ...string
 		n.LaunchWaiting(t)
 	}
 	command(t, c.Nodes[1], append([]string{"init", "--restore", dest, "--addr", c.Nodes[1].URL(), "--token", c.AdminToken(t)}, flags...)...)
-	want := recorded(t, old, "segment-stopped").Entries
-	for i, level := range []fsm.Level{old.level, fsm.LevelMax} {
+	want := storedEntries(t, old)
+	for i, level := range []fsm.Level{fsm.LevelServed, fsm.LevelMax} {
 		if i > 0 {
 			raise(t, c)
 		}

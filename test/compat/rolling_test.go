@@ -8,84 +8,72 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
-// TestRollingUpgrade takes a cluster of a released version to today's node by node, back, and
+// TestRollingUpgrade takes a cluster of the previous release to today's node by node, back, and
 // there again, while people write. A node joins and leaders are killed while both versions
 // run. At the end the newest level is put to use. Nothing gets lost or doubled, the counts
-// of unread messages are right, and all replicas are equal. The second half uses the list index, if the release has it.
+// of unread messages are right, and all replicas are equal. The second half uses the list index.
 func TestRollingUpgrade(t *testing.T) {
 	t.Parallel()
-	eachRelease(t, func(t *testing.T, old release) {
+	old := previousRelease(t)
+	c := clustertest.New(t, clustertest.Config{Groups: 2})
+	for range 3 {
+		n := c.Add(t)
+		n.Binary = old.binary
+		n.Start(t)
+	}
+	c.WaitHealthy(t)
+	fillQuiet(t, c, old.level)
+	talk := startTalk(t, c, old, "tea", "work")
+	exchange := func(binary string, nodes ...*clustertest.Node) {
 		t.Helper()
-		c := clustertest.New(t, clustertest.Config{Groups: 2})
-		for range 3 {
-			n := c.Add(t)
-			n.Binary = old.binary
-			n.Start(t)
-		}
-		c.WaitHealthy(t)
-		fillQuiet(t, c, old.level)
-		talk := startTalk(t, c, old, "tea", "work")
-		exchange := func(binary string, nodes ...*clustertest.Node) {
-			t.Helper()
-			for _, n := range nodes {
-				n.Stop(t)
-				n.Binary = binary
-				n.Start(t)
-				c.WaitHealthy(t)
-				talk.goesOn(t)
-			}
-		}
-		killLeader := func() {
-			t.Helper()
-			n := c.Leader(t, 1)
-			n.Kill(t)
+		for _, n := range nodes {
+			n.Stop(t)
+			n.Binary = binary
 			n.Start(t)
 			c.WaitHealthy(t)
 			talk.goesOn(t)
 		}
-		exchange(now, c.Nodes[0])
-		refusesNews(t, c, c.Nodes[0], old.level)
-		searchesWithPrefixes(t, c, old.level, "old")
-		c.Add(t).Start(t) // has its record made by today's version and read by the old one
+	}
+	killLeader := func() {
+		t.Helper()
+		n := c.Leader(t, 1)
+		n.Kill(t)
+		n.Start(t)
 		c.WaitHealthy(t)
 		talk.goesOn(t)
-		killLeader()
-		talk.end(t)
-		equalReplicas(t, c) // of two versions
-		indexed := old.level >= fsm.Level6
-		if indexed {
-			c.EnableListIndex()
-		}
-		for _, n := range c.Nodes {
-			n.Launch(t)
-		}
-		c.WaitHealthy(t)
-		if indexed {
-			c.WaitListIndex(t, c.Nodes[0])
-			c.WaitListIndex(t, c.Nodes[1]) // the released version
-		}
-		talk = startTalk(t, c, old, "cake", "plans")
-		exchange(now, c.Nodes[1:3]...)
-		exchange(old.binary, c.Nodes[:2]...)
-		killLeader()
-		exchange(old.binary, c.Nodes[2:]...)
-		exchange(now, c.Nodes...)
-		refusesNews(t, c, c.Nodes[1], old.level)
-		finalize(t, c, talk, old.level)
-		searchesWithPrefixes(t, c, fsm.LevelMax, "ol")
-		talk.end(t)
-		if indexed {
-			c.WaitListIndex(t, c.Nodes[1])
-		}
-		equalReplicas(t, c)
-		staysOut(t, c.Nodes[2], old)
-	})
+	}
+	exchange(now, c.Nodes[0])
+	searchesWithPrefixes(t, c, "old")
+	c.Add(t).Start(t) // has its record made by today's version and read by the old one
+	c.WaitHealthy(t)
+	talk.goesOn(t)
+	killLeader()
+	talk.end(t)
+	equalReplicas(t, c) // of two versions
+	c.EnableListIndex()
+	for _, n := range c.Nodes {
+		n.Launch(t)
+	}
+	c.WaitHealthy(t)
+	c.WaitListIndex(t, c.Nodes[0])
+	c.WaitListIndex(t, c.Nodes[1]) // the released version
+	talk = startTalk(t, c, old, "cake", "plans")
+	exchange(now, c.Nodes[1:3]...)
+	exchange(old.binary, c.Nodes[:2]...)
+	killLeader()
+	exchange(old.binary, c.Nodes[2:]...)
+	exchange(now, c.Nodes...)
+	finalize(t, c, talk, old.level)
+	searchesWithPrefixes(t, c, "ol")
+	talk.end(t)
+	c.WaitListIndex(t, c.Nodes[1])
+	equalReplicas(t, c)
+	staysOut(t, c.Nodes[2], old)
 }
 
 // equalReplicas stops the cluster and compares the content of its directories. Nodes write by themselves, too, as when

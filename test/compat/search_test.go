@@ -7,17 +7,13 @@ import (
 	"testing"
 
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
 // searchesWithPrefixes: whichever version leads a group, and whichever wrote its index, a search that allows prefixes finds what
 // [fillQuiet] wrote.
-func searchesWithPrefixes(t *testing.T, c *clustertest.Cluster, level fsm.Level, word string) {
+func searchesWithPrefixes(t *testing.T, c *clustertest.Cluster, word string) {
 	t.Helper()
-	if level < fsm.Level2 {
-		return
-	}
 	for _, address := range c.Addrs() {
 		sdk := dial(t, c, silent, address)
 		clustertest.Until(t, "the search at "+address, func() error {

@@ -5,7 +5,6 @@ package compat
 import (
 	"testing"
 
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 	"github.com/chatnode/chatnode/test/e2e/secrets"
 )
@@ -14,42 +13,37 @@ import (
 // reveals none of the secrets, not even those that the release has stored.
 func TestStoredSecretsSurviveUpgrade(t *testing.T) {
 	t.Parallel()
-	newestRelease(t, func(t *testing.T, old release) {
+	old := previousRelease(t)
+	s := secrets.Start(t, old.binary, 3, 1)
+	exchange := func(binary string, nodes ...*clustertest.Node) {
 		t.Helper()
-		if old.level < fsm.Level7 {
-			t.Skipf("%s has no second factors", old.version)
+		for _, n := range nodes {
+			n.Stop(t)
+			n.Binary = binary
+			n.Start(t)
+			s.WaitHealthy(t)
 		}
-		s := secrets.Start(t, old.binary, 3, 1)
-		exchange := func(binary string, nodes ...*clustertest.Node) {
-			t.Helper()
-			for _, n := range nodes {
-				n.Stop(t)
-				n.Binary = binary
-				n.Start(t)
-				s.WaitHealthy(t)
-			}
-		}
-		first := s.Nodes[0]
-		s.Enroll()
-		exchange(now, first)
-		s.WantSignIn(first)
-		s.WantDeliveries("with two versions")
+	}
+	first := s.Nodes[0]
+	s.Enroll()
+	exchange(now, first)
+	s.WantSignIn(first)
+	s.WantDeliveries("with two versions")
 
-		exchange(now, s.Nodes[1:]...)
-		s.Enroll()
-		s.Enroll()
-		s.WantSignIn(first)
-		s.WantDeliveries("before finalizing")
+	exchange(now, s.Nodes[1:]...)
+	s.Enroll()
+	s.Enroll()
+	s.WantSignIn(first)
+	s.WantDeliveries("before finalizing")
 
-		exchange(old.binary, first)
-		s.WantSignIn(first) // with an app that this version has set up
-		s.WantDeliveries("after a rollback")
+	exchange(old.binary, first)
+	s.WantSignIn(first) // with an app that this version has set up
+	s.WantDeliveries("after a rollback")
 
-		exchange(now, first)
-		raise(t, s.Cluster)
-		s.AwaitSealed()
-		s.WantSignIn(first)
-		s.WantDeliveries("after finalizing")
-		s.WantBackupSealed()
-	})
+	exchange(now, first)
+	raise(t, s.Cluster)
+	s.AwaitSealed()
+	s.WantSignIn(first)
+	s.WantDeliveries("after finalizing")
+	s.WantBackupSealed()
 }

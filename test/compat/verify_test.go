@@ -9,14 +9,12 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
 // TestReleasedSDKVerifies: programs with the released SDK prove every entry of a conversation with
-// threads, edits, reactions and pins, except the edited messages. Erased messages take nothing from that, but
-// those of the first release do not know their type.
+// threads, edits, reactions and pins, except the edited messages. Erased messages take nothing from that.
 func TestReleasedSDKVerifies(t *testing.T) {
 	t.Parallel()
 	require.Extended(t) // in CI, TestReleasedSDKsSeeEveryMessage reads and proves such entries
@@ -52,21 +50,16 @@ func TestReleasedSDKVerifies(t *testing.T) {
 	for _, seq := range seqs[2:4] {
 		head = ack(sdk.Erase(t.Context(), conversation, seq))
 	}
-	eachRelease(t, func(t *testing.T, old release) {
-		t.Helper()
-		unknown := rounds - 2 // the other messages have the text of their edits
-		if old.level == fsm.Level1 {
-			unknown += 2 * 2 // the erased messages with their edits
+	old := previousRelease(t)
+	unknown := rounds - 2 // the other messages have the text of their edits
+	verify := program(t, old, "verify")
+	for _, n := range c.Nodes {
+		if n.PID() == 0 {
+			continue
 		}
-		verify := program(t, old, "verify")
-		for _, n := range c.Nodes {
-			if n.PID() == 0 {
-				continue
-			}
-			out, err := exec.Command(verify, n.URL(), c.Token(t, owner), conversation).CombinedOutput()
-			if want := fmt.Sprintln(conversation, int(head)-unknown, unknown); err != nil || string(out) != want {
-				t.Errorf("at %s: %s %v, want %s", n.ID, out, err, want)
-			}
+		out, err := exec.Command(verify, n.URL(), c.Token(t, owner), conversation).CombinedOutput()
+		if want := fmt.Sprintln(conversation, int(head)-unknown, unknown); err != nil || string(out) != want {
+			t.Errorf("at %s: %s %v, want %s", n.ID, out, err, want)
 		}
-	})
+	}
 }

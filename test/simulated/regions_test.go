@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/testkit/launch"
 	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/node"
@@ -226,18 +225,16 @@ func (c *cluster) drain(m *sim.Machine) (resume func()) {
 	return func() { check(c.t, c.Call(c.ctx, http.MethodPost, url, map[string]any{"off": true}, nil)) }
 }
 
-// An operator prefers a zone too early, without zones, and then renames it. Each mistake gets its advice.
+// An operator prefers a zone in a cluster without zones, and then renames it. Each mistake gets its advice.
 func TestMistakesWithThePreferredZone(t *testing.T) {
 	zone := ""
-	cfg := sim.Config{Nodes: 1, Groups: 1, Level: fsm.Level8, Configure: func(_ *sim.Machine, cfg *node.Config) { cfg.Zone = zone }}
+	cfg := sim.Config{Nodes: 1, Groups: 1, Configure: func(_ *sim.Machine, cfg *node.Config) { cfg.Zone = zone }}
 	simulate(t, cfg, func(t *testing.T, c *cluster) {
 		rename := func(to string) {
 			c.stop(c.Nodes[0])
 			zone = to
 			c.start(c.Nodes[0])
 		}
-		check(t, contains(fmt.Sprint(c.PreferZone(c.ctx, "a")), "finalize"))
-		check(t, c.Finalize(c.ctx))
 		check(t, contains(fmt.Sprint(c.PreferZone(c.ctx, "a")), "restart each node with --zone"))
 		rename("a")
 		c.until("the zone is known", func() error { return c.PreferZone(c.ctx, "a") })

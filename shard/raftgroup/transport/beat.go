@@ -143,7 +143,7 @@ func (p *peer) flushBeats() {
 }
 
 const (
-	beatsMax       = shard.GroupsBeforeLevel6 + 1 // in a frame; older releases reject more
+	beatsMax       = shard.GroupsBeforeLevel6 + 1 // in a frame; peers reject more
 	beatBytes      = 4 + 8 + 8
 	appendRespSize = 8 + 8 + 1
 	beatRespBytes  = 2 + appendRespSize

@@ -2,7 +2,6 @@ package transport
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"maps"
@@ -20,9 +19,8 @@ import (
 )
 
 const (
-	rejectionsFor   = 15 * time.Minute // how long a rejection is reported
-	rejectionsMax   = 16
-	persistentAfter = 10 * time.Second // a rejected process that cannot be told to stop is assumed to run for this long
+	rejectionsFor = 15 * time.Minute // how long a rejection is reported
+	rejectionsMax = 16
 )
 
 // GateConfig is what a [Gate] needs. Cluster, NodeID, Dial, Address and VerifyPeer are as in [Config].
@@ -84,8 +82,9 @@ func NewGate(cfg GateConfig) *Gate {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
+	boot := rand.Uint64()&^1 | 2 // the previous release takes an odd ID for a process without a gate
 	g := &Gate{
-		dialer: dialer{cluster: cfg.Cluster, self: cfg.NodeID, boot: rand.Uint64()&^1 | 2, verify: cfg.VerifyPeer},
+		dialer: dialer{cluster: cfg.Cluster, self: cfg.NodeID, boot: boot, verify: cfg.VerifyPeer},
 		cfg:    cfg, open: make(chan struct{}), changed: wake.New(), stored: cfg.Ledger.Own, outdated: cfg.Ledger.Outdated,
 		peers: make(map[shard.NodeID]Sighting), admitted: make(map[shard.NodeID]*process),
 	}
@@ -94,9 +93,6 @@ func NewGate(cfg GateConfig) *Gate {
 	g.ctx, g.shut = context.WithCancel(context.Background())
 	return g
 }
-
-// gated reports whether a process has a gate. Release 0.4.0 and earlier draw only odd boot IDs.
-func gated(boot uint64) bool { return boot&1 == 0 }
 
 // Begin stores this start. Call it before [Gate.Introduce] and [Gate.Open].
 func (g *Gate) Begin() error { return g.save(true) }
@@ -200,14 +196,12 @@ func (g *Gate) rival(ctx context.Context, id shard.NodeID, boot uint64, c claim)
 	switch {
 	case seen.Boot == boot, p != nil && p.boot == boot:
 		return ""
-	case gated(boot) && !c.Lineage.continues(seen.Start):
+	case !c.Lineage.continues(seen.Start):
 		return "" // no need to ask
-	case !known && !gated(boot):
-		return "" // two processes without a gate cannot be told apart
 	case !known:
 		seen.Peer = g.cfg.Address(id)
 	}
-	if other, err := g.probe(ctx, id, seen.Peer); err == nil && other != boot || errors.Is(err, errUngated) && gated(boot) {
+	if other, err := g.probe(ctx, id, seen.Peer); err == nil && other != boot {
 		return seen.Peer
 	}
 	return ""
@@ -219,15 +213,15 @@ func (g *Gate) decide(id shard.NodeID, boot uint64, c claim, rival string, commi
 	seen, known := g.peers[id]
 	switch {
 	case sabotage.NoGate():
-	case gated(boot) && !c.Lineage.continues(seen.Start):
+	case !c.Lineage.continues(seen.Start):
 		if seen.OutdatedAt != c.Peer {
 			seen.OutdatedAt = c.Peer
 			g.peers[id], g.unsaved = seen, true
 			g.changed.Notify()
 		}
-		return nil, g.rejectLocked(&Rejected{Node: id, Rival: seen.Peer, Outdated: true}, boot, c)
+		return nil, g.rejectLocked(&Rejected{Node: id, Rival: seen.Peer, Outdated: true}, c)
 	case rival != "":
-		return nil, g.rejectLocked(&Rejected{Node: id, Rival: rival}, boot, c)
+		return nil, g.rejectLocked(&Rejected{Node: id, Rival: rival}, c)
 	}
 	p := g.admitted[id]
 	switch {
@@ -243,7 +237,7 @@ func (g *Gate) decide(id shard.NodeID, boot uint64, c claim, rival string, commi
 		p.ctx, p.replace = context.WithCancel(g.ctx)
 		g.admitted[id] = p
 	}
-	if gated(boot) && (seen.Boot != boot || seen.Steps < c.Lineage.last().Steps) {
+	if seen.Boot != boot || seen.Steps < c.Lineage.last().Steps {
 		g.peers[id], g.unsaved = Sighting{Start: c.Lineage.last(), Peer: c.Peer}, true
 		g.changed.Notify()
 	}
@@ -271,13 +265,13 @@ func (g *Gate) judgeTwin(boot uint64, c claim) error {
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return g.rejectLocked(&Rejected{Node: g.self, Rival: g.cfg.Peer}, boot, c)
+	return g.rejectLocked(&Rejected{Node: g.self, Rival: g.cfg.Peer}, c)
 }
 
 // rejectLocked records and logs a rejection, and returns r.
-func (g *Gate) rejectLocked(r *Rejected, boot uint64, c claim) error {
+func (g *Gate) rejectLocked(r *Rejected, c claim) error {
 	r.By = g.self
-	now := shard.Rejection{Node: r.Node, Peer: c.Peer, Outdated: r.Outdated, Running: !gated(boot)}
+	now := shard.Rejection{Node: r.Node, Peer: c.Peer, Outdated: r.Outdated}
 	if i := slices.IndexFunc(g.rejections, func(old rejection) bool { return old.Rejection == now }); i >= 0 {
 		g.rejections = slices.Delete(g.rejections, i, i+1)
 	} else {
@@ -293,8 +287,7 @@ func (g *Gate) Rejections() (recent []shard.Rejection) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	for _, r := range g.rejections {
-		if age := mono.Since(r.at); age < rejectionsFor {
-			r.Running = r.Running && age < persistentAfter
+		if mono.Since(r.at) < rejectionsFor {
 			recent = append(recent, r.Rejection)
 		}
 	}

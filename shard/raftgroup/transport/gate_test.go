@@ -43,7 +43,7 @@ func TestLineage(t *testing.T) {
 	}
 }
 
-// gatedNode is a hub with an open gate, or without one as in release 0.4.0.
+// gatedNode is a hub with an open gate.
 type gatedNode struct {
 	*Hub
 	addr   string
@@ -69,7 +69,7 @@ func (l pausable) Accept() (net.Conn, error) {
 	}
 }
 
-// startGated starts a node on the ledger, or without a gate if that is nil.
+// startGated starts a node on the ledger.
 func startGated(t *testing.T, id shard.NodeID, ledger *Ledger) *gatedNode {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -88,16 +88,14 @@ func startGated(t *testing.T, id shard.NodeID, ledger *Ledger) *gatedNode {
 			return addr
 		},
 	}
-	if ledger != nil {
-		cfg.Gate = NewGate(GateConfig{
-			Cluster: "c", NodeID: id, Peer: n.addr, Dial: cfg.Dial, Address: cfg.Address, Ledger: *ledger,
-			Save: func(l Ledger) error { n.ledger.Store(&l); return nil }, Fatal: n.fatal.Store,
-		})
-		if err := cfg.Gate.Begin(); err != nil {
-			t.Fatal(err)
-		}
-		cfg.Gate.Open()
+	cfg.Gate = NewGate(GateConfig{
+		Cluster: "c", NodeID: id, Peer: n.addr, Dial: cfg.Dial, Address: cfg.Address, Ledger: *ledger,
+		Save: func(l Ledger) error { n.ledger.Store(&l); return nil }, Fatal: n.fatal.Store,
+	})
+	if err := cfg.Gate.Begin(); err != nil {
+		t.Fatal(err)
 	}
+	cfg.Gate.Open()
 	if n.Hub, err = NewHub(cfg); err != nil {
 		t.Fatal(err)
 	}
@@ -183,28 +181,6 @@ func TestImageOfARunningNodeIsOutdated(t *testing.T) {
 	if got := a.cfg.Gate.OutdatedPeers(); len(got) > 0 {
 		t.Errorf("the original is running, but the outdated peers are %+v", got)
 	}
-}
-
-func TestReleasesWithoutAGate(t *testing.T) {
-	t.Parallel()
-	a, b := startGated(t, "a", &Ledger{}), startGated(t, "b", &Ledger{})
-	b.connect(t, a)
-	copied := startGated(t, "b", nil)
-	copied.dial(a)
-	wait.True(t, "the rejection", func() bool { return len(a.cfg.Gate.Rejections()) == 1 && a.cfg.Gate.Rejections()[0].Running })
-	_, _ = copied.Close(), b.Close()
-
-	downgraded := startGated(t, "b", nil)
-	a.connect(t, downgraded)
-	if err := a.cfg.Gate.Check(t.Context(), "b", downgraded.addr); err != nil {
-		t.Errorf("a node without a gate objects: %v", err)
-	}
-	twin := NewGate(GateConfig{Cluster: "c", NodeID: "b", Dial: a.cfg.Dial, Fatal: func(*Rejected) {}})
-	if _, ok := errors.AsType[*Rejected](twin.Check(t.Context(), "b", downgraded.addr)); !ok {
-		t.Error("a copy does not notice that the original runs without a gate")
-	}
-	_ = downgraded.Close()
-	startGated(t, "b", b.ledger.Load()).connect(t, a)
 }
 
 func TestMalformedClaims(t *testing.T) {

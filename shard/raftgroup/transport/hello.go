@@ -28,7 +28,7 @@ const (
 const (
 	purposeMessages = 'm'
 	purposeSnapshot = 's'
-	purposeTables   = 't' // a snapshot of table files; since feature level 8
+	purposeTables   = 't' // a snapshot of table files
 
 	// Only a process with a [Gate] knows these.
 	purposeProbe     = 'p' // is an admitted process running here?
@@ -36,14 +36,11 @@ const (
 	purposeIntroduce = 'i' // see [Gate.Introduce]
 )
 
-// sameNodeID must not be reworded: it is how a process recognizes that release 0.4.0 or earlier runs under its own node ID.
-const sameNodeID = "the connecting node has the same node ID as this node"
-
 // hello opens a connection: magic ‖ purpose u8 ‖ boot u64 ‖ cluster ‖ from ‖ to,
 // the last three each with a length u8.
 type hello struct {
 	purpose byte
-	boot    uint64 // differs each time a process starts; see [gated]
+	boot    uint64 // differs each time a process starts
 	cluster string
 	from    shard.NodeID
 	to      shard.NodeID
@@ -201,7 +198,7 @@ func (h *Hub) refusal(m hello, conn net.Conn) *chat.Error {
 	case m.to != h.cfg.NodeID:
 		return chat.E(op, chat.Invalid, fmt.Sprintf("this is node %s, not node %s: check the peer address", h.cfg.NodeID, m.to), nil)
 	case m.from == h.cfg.NodeID && !forGate:
-		return chat.E(op, chat.Invalid, sameNodeID, nil)
+		return chat.E(op, chat.Invalid, "the connecting node has the same node ID as this node", nil)
 	case !m.forRaft() && !forGate:
 		return chat.E(op, chat.UnsupportedVer, "unknown connection type in handshake", nil)
 	}

@@ -36,8 +36,6 @@ var (
 	ErrNotAdmitted = errors.New("the process has not been admitted to the cluster")
 	// ErrOtherNode means that another node listens at the address.
 	ErrOtherNode = errors.New("the address belongs to another node")
-
-	errUngated = errors.New("the node runs release 0.4.0 or earlier")
 )
 
 func writeNote(w io.Writer, note any) error {
@@ -80,14 +78,7 @@ func (g *Gate) Introduce(ctx context.Context, id shard.NodeID, addr string) erro
 
 func (g *Gate) ask(ctx context.Context, id shard.NodeID, addr string, purpose byte) error {
 	conn, _, err := g.call(ctx, id, addr, purpose)
-	switch {
-	case errors.Is(err, errUngated) && id == g.self && !g.isOpen(): // whichever ran first continues
-		r := &Rejected{Node: id, By: id, Rival: addr}
-		g.rejected(r)
-		return r
-	case errors.Is(err, errUngated):
-		return nil
-	case err != nil:
+	if err != nil {
 		return err
 	}
 	defer conn.Close() // the verdict is the whole answer
@@ -125,8 +116,6 @@ func (g *Gate) call(ctx context.Context, id shard.NodeID, addr string, purpose b
 	_ = conn.Close() // the handshake's error counts
 	if e, ok := errors.AsType[*chat.Error](err); ok {
 		switch {
-		case e.Code == chat.UnsupportedVer, e.Msg == sameNodeID:
-			err = errUngated
 		case e.Code == chat.Invalid, e.Code == chat.WrongClust, e.Code == chat.Unauthenticated && e.Err != nil:
 			err = fmt.Errorf("%w: %w", ErrOtherNode, err)
 		}
@@ -182,17 +171,12 @@ func (g *Gate) vet(ctx context.Context, conn net.Conn, r io.Reader, id shard.Nod
 		return nil, err
 	}
 	var p *process
-	switch {
-	case !gated(boot):
-		p, err = g.judge(ctx, id, boot, claim{}, true)
-	case dialed:
+	if dialed {
 		if err = g.present(conn, r); err == nil {
 			p, err = g.hear(ctx, conn, r, id, boot, true)
 		}
-	default:
-		if p, err = g.hear(ctx, conn, r, id, boot, true); err == nil {
-			err = g.present(conn, r)
-		}
+	} else if p, err = g.hear(ctx, conn, r, id, boot, true); err == nil {
+		err = g.present(conn, r)
 	}
 	if err == nil {
 		err = errors.Join(p.ctx.Err(), conn.SetDeadline(time.Time{}))
@@ -250,9 +234,9 @@ func (h *Hub) keepStepping() {
 
 func (p *peer) tellSteps(steps uint64) {
 	p.mu.Lock()
-	l, understands := p.link, gated(p.linked)
+	l := p.link
 	p.mu.Unlock()
-	if l != nil && understands {
+	if l != nil {
 		_ = l.send(kindSteps, 0, steps, true, nil) // the next handshake tells them otherwise
 	}
 }

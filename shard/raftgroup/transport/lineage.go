@@ -75,7 +75,7 @@ func (l Ledger) Behind(id shard.NodeID, witness Ledger) bool {
 	return known && !l.Own.with(0).continues(seen.Start)
 }
 
-// claim is how a process presents itself. It is zero for release 0.4.0 and earlier.
+// claim is how a process presents itself.
 type claim struct {
 	Peer    string  `json:"peer"`
 	Lineage Lineage `json:"lineage"`

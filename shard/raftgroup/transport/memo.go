@@ -10,7 +10,7 @@ import (
 )
 
 // A memo is a message between two replicas that is not part of Raft. Its payload is group u32 ‖ text. The frame itself is addressed to
-// a group that cannot exist, because release 0.5.0 and earlier reject such a frame but would close the connection for an unknown kind.
+// a group that cannot exist.
 const memoGroup shard.GroupID = math.MaxUint32
 
 func encodeMemo(g shard.GroupID, text []byte) func([]byte) []byte {

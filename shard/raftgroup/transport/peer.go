@@ -38,7 +38,6 @@ type peer struct {
 
 	mu        sync.Mutex // guards what follows
 	link      *link
-	linked    uint64 // boot ID of the process at the other end of link
 	calls     map[uint64]call
 	nextReq   uint64
 	beats     []beat        // heartbeats that wait for the tick
@@ -182,7 +181,7 @@ func (p *peer) connect(timeout time.Duration) (_ io.Reader, release func() bool,
 	p.greeted(boot)
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.link, p.linked = newLink(conn, p.hub.tick), boot
+	p.link = newLink(conn, p.hub.tick)
 	p.refusal = ""
 	close(p.up)
 	p.up = make(chan struct{})

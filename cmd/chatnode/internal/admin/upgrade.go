@@ -1,7 +1,6 @@
 package admin
 
 import (
-	"errors"
 	"fmt"
 	"io"
 
@@ -23,16 +22,16 @@ The cluster keeps its old feature level, so you can still roll back any node.
 
 With --finalize, the cluster switches to the new feature level. You cannot roll
 back afterwards, because older versions refuse to start. Before you finalize,
-upgrade and restart any node that is down, or remove it.`)
+upgrade and restart any node that is down, or remove it.
+
+A cluster whose level is older than the previous release serves no users until
+you finalize.`)
 	cmd.Example = "  chatnode upgrade\n  chatnode upgrade --finalize"
 	finalize := cmd.Flags().Bool("finalize", false, "permanently switch to the highest feature level that all nodes support")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		r, err := a.report(cmd)
 		if err != nil {
 			return err
-		}
-		if r.Level == 0 {
-			return errors.New("this node runs an older version that does not support feature levels: use --addr to select an upgraded node")
 		}
 		if *finalize && r.Upgrade.To != 0 {
 			return a.finalize(cmd, r.Upgrade.To, *asJSON)

@@ -254,6 +254,7 @@ func (a *app) announce(ctx context.Context, n *node.Node, how node.Options, cfg 
 type serving interface {
 	Addresses() node.Addresses
 	Serving() <-chan struct{}
+	AwaitsUpgrade() bool
 	Failed() <-chan error
 }
 
@@ -272,7 +273,11 @@ func (a *app) runUntilStopped(ctx context.Context, n serving) error {
 	select {
 	case <-ready:
 	default:
-		say("started, and waits for a quorum:")
+		if n.AwaitsUpgrade() {
+			say("started, and waits for chatnode upgrade --finalize:")
+		} else {
+			say("started, and waits for a quorum:")
+		}
 	}
 	for {
 		select {

@@ -22,6 +22,7 @@ type fakeNode struct {
 
 func (f *fakeNode) Addresses() node.Addresses { return node.Addresses{Client: "h:1", Peer: "h:2"} }
 func (f *fakeNode) Serving() <-chan struct{}  { return f.serving }
+func (f *fakeNode) AwaitsUpgrade() bool       { return false }
 func (f *fakeNode) Failed() <-chan error      { return f.failed }
 
 // TestReadyIsSaidWhenItServes: at once, or as late as the quorum comes, and never
