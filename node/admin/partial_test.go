@@ -18,7 +18,7 @@ func TestToleranceCountsOnlyDependableVoters(t *testing.T) {
 		"a normal lag":  {func(s *shard.NodeStatus) { s.Groups[1].Last = 50 }, 2, ""},
 		"far behind":    {func(s *shard.NodeStatus) { s.Groups[1].Last = 49 }, 1, "group 1 on node b is not keeping up"},
 		"no leader":     {func(s *shard.NodeStatus) { s.Groups[1].State = "candidate" }, 1, "group 1 on node b is not keeping up"},
-		"a slow disk":   {func(s *shard.NodeStatus) { s.Health.SlowDisk = true }, 1, "node b has a slow disk"},
+		"a slow disk":   {func(s *shard.NodeStatus) { s.Health.Slow, s.Health.SlowDisk = shard.Disk, true }, 1, "node b has a slow disk"},
 		"a slow node":   {func(s *shard.NodeStatus) { s.Health.Slow = shard.Network }, 1, "node b is slow compared with its peers"},
 		"a broken link": {func(s *shard.NodeStatus) { s.Health.Unreachable = nodes[2:3] }, 1, "between node b and node c is broken"},
 	} {
