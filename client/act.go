@@ -14,7 +14,7 @@ func (c *Client) Edit(ctx context.Context, conv chat.ConvID, message chat.Seq, t
 }
 
 // EditWithMentions is like [Client.Edit], but also replaces the message's mentions. Use [MentionedUsers] to
-// extract them from the text. It requires feature level 3.
+// extract them from the text.
 func (c *Client) EditWithMentions(ctx context.Context, conv chat.ConvID, message chat.Seq, text string, mentions []chat.UserID) (chat.Ack, error) {
 	return c.EditMessage(ctx, conv, message, Revision{Text: text, Mentions: append([]chat.UserID{}, mentions...)})
 }
@@ -29,7 +29,7 @@ type Revision struct {
 	Preview string
 
 	// ContentType is the new media type of Text. If it is empty, the message keeps its current type; in a private conversation, it
-	// returns to the type that it was sent with. It requires the server feature "edit_content_type".
+	// returns to the type that it was sent with.
 	ContentType string
 
 	Data chat.Data // the new custom data; empty keeps the current data. See [Message.Data].
@@ -44,16 +44,11 @@ func (c *Client) EditMessage(ctx context.Context, conv chat.ConvID, message chat
 	if chat.IsPrivate(conv) {
 		r.Preview, r.ContentType = "", "" // the server must not learn these
 	}
-	if err := c.checkMetadata("edit", conv, r.Data, r.More); err != nil {
+	if err := checkMessageData("edit", conv, r.Data); err != nil {
 		return chat.Ack{}, err
 	}
 	if r.Buttons != nil {
-		if err := c.requireControls("edit", conv, "buttons"); err != nil {
-			return chat.Ack{}, err
-		}
-	}
-	if r.ContentType != "" {
-		if err := c.requireLevel4("edit", "edit_content_type", "changing the content type of a message"); err != nil {
+		if err := checkNotPrivate("edit", conv, "buttons"); err != nil {
 			return chat.Ack{}, err
 		}
 	}

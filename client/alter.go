@@ -25,10 +25,8 @@ type Changes struct {
 	// and owners are exempt. 0 turns slow mode off.
 	SlowMS *uint64 `json:"slow_ms"`
 
-	// Post selects who can send and edit messages. It requires the server feature "permissions".
+	// Post selects who can send and edit messages.
 	Post *chat.Permission `json:"post,omitempty"`
-
-	// The following fields require the server feature "channels".
 
 	Invite   *chat.Permission `json:"invite,omitempty"`   // who can add members and create invitations
 	Everyone *chat.Permission `json:"everyone,omitempty"` // who can use @all and @here
@@ -48,14 +46,12 @@ type Changes struct {
 	Data chat.Data `json:"data,omitempty"` // replaces the custom data; [chat.EmptyData] removes it
 
 	// MembersMax changes the member limit, up to [chat.GroupMembersMax] or [chat.LargeChannelMembersMax]. It cannot be lower than the number
-	// of members. It requires the server feature "large_channels".
+	// of members.
 	MembersMax *int `json:"members_max,omitempty"`
 
 	// Archived archives a channel for everyone, or restores it. An archived channel is read-only, and is hidden from conversation lists and
-	// the channel directory. It requires the server feature "archived_channels".
+	// the channel directory.
 	Archived *bool `json:"archived,omitempty"`
-
-	// The following fields require the server feature "member_permissions".
 
 	PinMessages *chat.Permission `json:"pin_messages,omitempty"` // who can pin and unpin messages
 	SetTopic    *chat.Permission `json:"set_topic,omitempty"`    // who can change the topic
@@ -81,24 +77,16 @@ func (c *Client) Alter(ctx context.Context, conv chat.ConvID, ch Changes) (chat.
 		set(&to.SlowMS, ch.SlowMS, chat.AlterSlow)
 	req.Permissions = ch.Permissions()
 	req.Listed, req.Policy, req.ShareHistory, req.Data = ch.Listed, valueOf(ch.Policy), ch.ShareHistory, ch.Data
-	if err := c.checkSettings("alter", req.Permissions, req.Data, req.Listed != nil || req.Policy != 0 || req.ShareHistory); err != nil {
-		return chat.Ack{}, err
+	if code, msg := req.Data.Check(); code != chat.OK {
+		return chat.Ack{}, fault("alter", code, msg, nil)
 	}
 	if ch.MembersMax != nil {
 		if *ch.MembersMax < 1 {
 			return chat.Ack{}, fault("alter", chat.Invalid, "MembersMax must be positive", nil)
 		}
-		if err := c.requireFeature(5, "alter", "large_channels", "changing the member limit"); err != nil {
-			return chat.Ack{}, err
-		}
 		req.MembersMax = uint64(*ch.MembersMax)
 	}
 	req.Archived = ch.Archived
-	if ch.Archived != nil {
-		if err := c.requireFeature(5, "alter", "archived_channels", "archiving or restoring a channel"); err != nil {
-			return chat.Ack{}, err
-		}
-	}
 	if ch.Title == nil || !c.opens(conv) {
 		return c.act(ctx, req)
 	}
@@ -111,23 +99,6 @@ func (c *Client) Alter(ctx context.Context, conv chat.ConvID, ch Changes) (chat.
 		_, err = c.rekey(ctx, "alter", conv, chat.ClientID{}, sealed.Plan{Title: title})
 	}
 	return ack, err
-}
-
-// checkSettings returns an error if the server does not support a setting, or if the data is invalid. The argument `others` is
-// whether the request has a setting of feature level 4 other than permissions and data.
-func (c *Client) checkSettings(op string, p chat.Permissions, data chat.Data, others bool) error {
-	if code, msg := data.Check(); code != chat.OK {
-		return fault(op, code, msg, nil)
-	}
-	switch f := p.Newest(); {
-	case f.Level > 4:
-		return c.requireFeature(f.Level, op, f.Feature, "the settings "+chat.PermissionNames(f.Level, "and"))
-	case others || data != "" || p.Invite != "" || p.Everyone != "":
-		return c.requireLevel4(op, "channels", "the settings invite, everyone, listed and data, or changing the history policy")
-	case p.Post != "":
-		return c.requireLevel4(op, "permissions", "the post setting")
-	}
-	return nil
 }
 
 // valueOf returns *p, or the zero value if p is nil.
@@ -196,7 +167,7 @@ type Invitation struct {
 	Expires time.Time   // expiry time; zero means 7 days from now
 
 	// Guest makes the people who register with the invitation guests, who can use only the conversations that they were added to. That is
-	// the default, except for a public channel. It does not change existing accounts. It requires the server feature "guests".
+	// the default, except for a public channel. It does not change existing accounts.
 	Guest bool
 
 	// Member makes them full members instead, who can read all public channels. Guest takes precedence.
@@ -208,11 +179,6 @@ type Invitation struct {
 func (c *Client) Invite(ctx context.Context, i Invitation) (Invitation, error) {
 	if i.Code == "" {
 		i.Code = rand.Text()
-	}
-	if i.Guest {
-		if err := c.requireFeature(6, "invite", "guests", "inviting guests"); err != nil {
-			return Invitation{}, err
-		}
 	}
 	i.Uses = cmp.Or(i.Uses, 100)
 	req := &wire.InviteRequest{Header: in(i.Conv), Code: i.Code, Role: i.Role, Uses: new(uint64(max(i.Uses, 0))), Guest: i.Guest, Member: i.Member}

@@ -15,20 +15,14 @@ type ChannelQuery struct {
 	Page  string // the field Next of the previous page; empty for the first page
 	Limit int    // maximum results, up to 100; 0 means 30
 
-	Archived bool // list the archived channels instead of the active ones; requires the server feature "archived_channels"
+	Archived bool // list the archived channels instead of the active ones
 }
 
 // Channels returns a page of the channel directory, which lists the public channels that any user can join. To preview a
-// channel, read it like any other conversation. It requires the server feature "channels".
+// channel, read it like any other conversation.
 func (c *Client) Channels(ctx context.Context, q ChannelQuery) (page chat.ChannelPage, err error) {
-	if err := c.requireLevel4("channels", "channels", "the channel directory"); err != nil {
-		return page, err
-	}
 	query := url.Values{"q": {q.Text}, "page": {q.Page}}
 	if q.Archived {
-		if err := c.requireFeature(5, "channels", "archived_channels", "listing archived channels"); err != nil {
-			return page, err
-		}
 		query.Set("archived", "true")
 	}
 	if q.Limit != 0 {
@@ -38,11 +32,7 @@ func (c *Client) Channels(ctx context.Context, q ChannelQuery) (page chat.Channe
 	return page, err
 }
 
-// Join joins a channel of the channel directory. It fails with [chat.AlreadyMember] if the caller is a member. It requires the
-// server feature "channels".
+// Join joins a channel of the channel directory. It fails with [chat.AlreadyMember] if the caller is a member.
 func (c *Client) Join(ctx context.Context, conv chat.ConvID) (chat.Ack, error) {
-	if err := c.requireLevel4("join", "channels", "joining a channel without an invitation"); err != nil {
-		return chat.Ack{}, err
-	}
 	return c.act(ctx, &wire.AcceptRequest{Header: in(conv), Listed: true})
 }

@@ -1,7 +1,6 @@
 package client
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"net/url"
@@ -27,7 +26,7 @@ func (c *Client) Vote(ctx context.Context, conv chat.ConvID, poll chat.Seq, opti
 
 // ClosePoll ends the voting in one of the caller's polls, for good.
 func (c *Client) ClosePoll(ctx context.Context, conv chat.ConvID, poll chat.Seq) (chat.Ack, error) {
-	if err := c.requireControls("close poll", conv, "polls"); err != nil {
+	if err := checkNotPrivate("close poll", conv, "polls"); err != nil {
 		return chat.Ack{}, err
 	}
 	return c.act(ctx, &wire.ClosePollRequest{Header: in(conv), Target: poll})
@@ -38,13 +37,10 @@ type commandList struct {
 	Commands []chat.Command `json:"commands"`
 }
 
-// SetCommands replaces the commands that clients suggest for the caller, who must be a bot. It requires the server feature "bots".
+// SetCommands replaces the commands that clients suggest for the caller, who must be a bot.
 func (c *Client) SetCommands(ctx context.Context, commands ...chat.Command) error {
 	const op = "commands"
 	body, _ := json.Marshal(commandList{append([]chat.Command{}, commands...)}) // cannot fail for strings
-	if err := c.requireFeature(8, op, "bots", "the commands of bots"); err != nil {
-		return err
-	}
 	return c.putJSON(ctx, op, "/v1/profile/commands", string(body))
 }
 
@@ -55,7 +51,7 @@ func (c *Client) Commands(ctx context.Context, bot chat.UserID) ([]chat.Command,
 	return list.Commands, err
 }
 
-func (c *Client) checkControls(m *Message) error {
+func checkControls(m *Message) error {
 	req := wire.SendRequest{
 		Text: m.Text, Target: m.Target, Mentions: m.Mentions, Everyone: m.Everyone, Attachments: m.Attachments, Forward: m.Forward, More: m.More,
 		Buttons: m.Buttons, Click: m.Click, Poll: m.Poll,
@@ -63,17 +59,19 @@ func (c *Client) checkControls(m *Message) error {
 	if !req.HasControls() {
 		return nil
 	}
-	feature := "buttons"
-	if m.Poll != nil {
-		feature = "polls"
+	if err := req.CheckControls(); err != nil {
+		return err
 	}
-	return cmp.Or(req.CheckControls(), c.requireControls("send", m.Conv, feature))
+	if m.Poll != nil {
+		return checkNotPrivate("send", m.Conv, "polls")
+	}
+	return checkNotPrivate("send", m.Conv, "buttons")
 }
 
-// requireControls returns an error unless the conversation can have buttons or polls. An older server would ignore them and report success.
-func (c *Client) requireControls(op string, conv chat.ConvID, feature string) error {
+// checkNotPrivate rejects buttons or polls, as named by controls, in an encrypted conversation.
+func checkNotPrivate(op string, conv chat.ConvID, controls string) error {
 	if chat.IsPrivate(conv) {
-		return fault(op, chat.Forbidden, "an encrypted conversation cannot have "+feature+", because they would not be encrypted", nil)
+		return fault(op, chat.Forbidden, "an encrypted conversation cannot have "+controls+", because they would not be encrypted", nil)
 	}
-	return c.requireFeature(8, op, feature, "using "+feature)
+	return nil
 }

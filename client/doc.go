@@ -25,8 +25,8 @@
 //
 // # Features
 //
-// Some methods require a server feature, such as "drafts". [Client.Welcome] lists the features that the cluster
-// offers.
+// Some methods require a server feature, such as "email", that depends on the server's settings.
+// [Client.Welcome] lists the features that the cluster offers. The client needs a server of release 0.9.0 or later.
 //
 // # Attachments
 //

@@ -13,7 +13,7 @@ import (
 type Draft = wire.SavedDraft
 
 // Drafts returns the user's drafts that changed after the version `since`, oldest change first. Pass 0 to get all
-// drafts. The result includes cleared drafts. It requires the server feature "drafts".
+// drafts. The result includes cleared drafts.
 func (c *Client) Drafts(ctx context.Context, since uint64) (all []Draft, err error) {
 	for {
 		r, err := c.do(ctx, &wire.DraftsRequest{Since: since})

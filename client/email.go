@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"net/http"
 	"net/url"
+	"slices"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/wire/twofactor"
@@ -62,7 +63,10 @@ func (c *Client) InviteByEmail(ctx context.Context, i Invitation, address, local
 }
 
 func (c *Client) requireEmail() error {
-	return c.requireFeature(5, opEmail, "email", "email, or has no email.smtp_url")
+	if !slices.Contains(c.Welcome().Features, "email") {
+		return fault(opEmail, chat.Invalid, "this server does not send email: ask the operator to set email.smtp_url", nil).WithReason(chat.ReasonFeatureDisabled)
+	}
+	return nil
 }
 
 // postEmail does not retry, because each attempt may send an email.

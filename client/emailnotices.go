@@ -14,23 +14,13 @@ type EmailNotices struct {
 	Available  bool `json:"available"`   // the server is configured to send them
 }
 
-// EmailNotices returns the state of the caller's email notices. It requires the server feature "email_notices".
+// EmailNotices returns the state of the caller's email notices.
 func (c *Client) EmailNotices(ctx context.Context) (notices EmailNotices, err error) {
-	if err := c.requireEmailNotices(); err != nil {
-		return notices, err
-	}
 	err = c.getPeople(ctx, opEmailNotices, emailNoticesPath, &notices)
 	return notices, err
 }
 
-// SetEmailNotices turns the caller's email notices on or off. It requires the server feature "email_notices".
+// SetEmailNotices turns the caller's email notices on or off.
 func (c *Client) SetEmailNotices(ctx context.Context, enabled bool) error {
-	if err := c.requireEmailNotices(); err != nil {
-		return err
-	}
 	return c.putJSON(ctx, opEmailNotices, emailNoticesPath, fmt.Sprintf(`{"enabled":%t}`, enabled))
-}
-
-func (c *Client) requireEmailNotices() error {
-	return c.requireFeature(5, opEmailNotices, "email_notices", "email notices")
 }

@@ -23,12 +23,12 @@ type FeedQuery struct {
 	// each of them.
 	Conversations, Entries int
 
-	// Last sets the fields Last, Data, Open and Others of each row. A server without the feature "last_message" omits
-	// them. Once a request has set Last, the updates of all watchers on the connection include them.
+	// Last sets the fields Last, Data, Open and Others of each row. Once a request has set Last,
+	// the updates of all watchers on the connection include them.
 	Last bool
 
 	// Filter selects the conversations. Among changes, a row with Excluded set does not match any longer, or never did. A sync token is valid
-	// only with the same filter. This requires the server feature "feed_filters".
+	// only with the same filter.
 	Filter *wire.FeedFilter
 }
 
@@ -42,11 +42,6 @@ func (c *Client) Feed(ctx context.Context, q FeedQuery) (wire.Feed, error) {
 
 // readFeed is like Feed. Unless list is 0, the server then pushes the changes of the filtered list with that number.
 func (c *Client) readFeed(ctx context.Context, q FeedQuery, list uint64) (wire.Feed, error) {
-	if q.Filter != nil { // an older node would ignore the filter
-		if err := c.requireFeature(7, "feed", "feed_filters", "filtering the conversation list"); err != nil {
-			return wire.Feed{}, err
-		}
-	}
 	r, err := c.do(ctx, &wire.FeedRequest{
 		Token: q.Token, Place: q.Before, Limit: uint64(max(q.Limit, 0)),
 		First: uint64(max(q.Conversations, 0)), Entries: uint64(max(q.Entries, 0)), Last: q.Last, Filter: q.Filter, List: list,
@@ -147,7 +142,7 @@ func (c *Client) endFeedWatch(w *feedWatch) {
 	c.mu.Lock()
 	delete(c.feeds, w)
 	c.mu.Unlock()
-	if w.list != 0 && slices.Contains(c.Welcome().Features, "feed_filters") {
+	if w.list != 0 {
 		// If the request fails, the list ends with the connection.
 		_, _ = c.begin("feed", &wire.FeedRequest{List: w.list, Close: true}, func(*wire.Reply, error) {})
 	}

@@ -9,14 +9,14 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Save copies a message to the caller's saved messages ([chat.SavedID]). It requires the server feature "saved".
+// Save copies a message to the caller's saved messages ([chat.SavedID]).
 // To forward a message to another conversation, set [Message.Forward].
 func (c *Client) Save(ctx context.Context, conv chat.ConvID, message chat.Seq) (chat.Ack, error) {
 	return c.Send(ctx, Message{To: c.Welcome().User, Forward: wire.Source{Conv: conv, Seq: message}})
 }
 
 // Reactors yields the users who reacted to a message with the given emoji, ordered by user ID. An empty emoji matches
-// all reactions, and yields a user once for each. It requires the server feature "reactions".
+// all reactions, and yields a user once for each.
 func (c *Client) Reactors(ctx context.Context, conv chat.ConvID, message chat.Seq, emoji string) iter.Seq2[chat.Reactor, error] {
 	return func(yield func(chat.Reactor, error) bool) {
 		for place := ""; ; {
@@ -51,8 +51,7 @@ func (c *Client) Preview(ctx context.Context, link string) (chat.LinkPreview, er
 	return r.Preview, err
 }
 
-// DropPreview removes the link preview from one of the caller's messages. It requires the server
-// feature "drop_preview".
+// DropPreview removes the link preview from one of the caller's messages.
 func (c *Client) DropPreview(ctx context.Context, conv chat.ConvID, message chat.Seq) (chat.Ack, error) {
 	return c.act(ctx, &wire.DropPreviewRequest{Header: in(conv), Target: message})
 }

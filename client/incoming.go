@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"net/http"
 	"net/url"
-	"slices"
 
 	"github.com/chatnode/chatnode/chat"
 )
@@ -13,7 +12,7 @@ import (
 // CreateIncomingWebhook creates a Slack-compatible incoming webhook, whose messages show the given name. Its URL is the server's public
 // address followed by the result's Path, which is secret and cannot be retrieved again.
 //
-// Only admins can manage incoming webhooks. This requires the server feature "incoming_webhooks".
+// Only admins can manage incoming webhooks.
 func (c *Client) CreateIncomingWebhook(ctx context.Context, conv chat.ConvID, name string) (created chat.IncomingWebhook, err error) {
 	body, err := json.Marshal(map[string]string{"name": name})
 	if err != nil {
@@ -40,7 +39,7 @@ func (c *Client) RevokeIncomingWebhook(ctx context.Context, conv chat.ConvID, id
 }
 
 // TakeOverIncomingWebhook puts the caller in the place of a webhook's creator. If the webhook has stopped with its creator's access, its URL
-// works again, also for the creator. This requires the server feature "webhook_takeover".
+// works again, also for the creator.
 func (c *Client) TakeOverIncomingWebhook(ctx context.Context, conv chat.ConvID, id string) error {
 	r := request{method: http.MethodPost, path: "/takeover", header: http.Header{"Idempotency-Key": {NewID().String()}}}
 	return c.changeIncoming(ctx, "take over webhook", conv, id, r)
@@ -57,10 +56,6 @@ func (c *Client) changeIncoming(ctx context.Context, op string, conv chat.ConvID
 
 // callIncoming calls a route below the conversation's incoming webhooks, on any available node.
 func (c *Client) callIncoming(ctx context.Context, op string, conv chat.ConvID, r request, into any) error {
-	if !slices.Contains(c.Welcome().Features, "incoming_webhooks") {
-		return fault(op, chat.Invalid, "this server does not support incoming webhooks: they require feature level 4 (see chatnode upgrade)", nil).
-			WithReason(chat.ReasonUpgradeRequired)
-	}
 	r.path = "/v1/conversations/" + url.PathEscape(string(conv)) + "/incoming" + r.path
 	return c.callHTTP(ctx, op, r, answerBytesMax, into)
 }

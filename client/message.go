@@ -23,7 +23,7 @@ type Message struct {
 	Mentions []chat.UserID // users to notify, at most 50; see [MentionedUsers]
 
 	// ThreadOnly keeps a reply out of the conversation's main timeline, and notifies only the thread's
-	// followers. ThreadOnly and Everyone require the server feature "notify".
+	// followers.
 	ThreadOnly bool
 	Everyone   chat.Everyone // mentions all members (@all) or those connected (@here); see [MentionedEveryone]
 
@@ -32,27 +32,26 @@ type Message struct {
 	Attachments []chat.Attachment
 
 	// Forward identifies a message to forward instead of sending Text. The server copies that message and records its
-	// author. Forwarding requires the server feature "forward".
+	// author.
 	Forward wire.Source
 
 	// Preview is a link in Text for which the server should create a link preview; see [FirstLink]. Link previews
 	// require the server feature "previews".
 	Preview string
 
-	// Data is the application's custom data; see [chat.NewData]. It requires the server feature "data", and is not available in
+	// Data is the application's custom data; see [chat.NewData]. It is not available in
 	// private conversations.
 	Data chat.Data
 
-	// More marks the message as unfinished until an edit without [Revision.More]. [Client.Stream] manages both flags. More
-	// requires the server feature "streaming".
+	// More marks the message as unfinished until an edit without [Revision.More]. [Client.Stream] manages both flags.
 	More bool
 
 	// Buttons are up to 10 choices that the message offers. Click is the value of a button of the message Target; see [Client.Click]. Both
-	// require the server feature "buttons", and are not available in private conversations.
+	// are not available in private conversations.
 	Buttons []chat.Button
 	Click   string
 
-	// Poll makes the message a poll, with Text as its question. It requires the server feature "polls", and is not available in private
+	// Poll makes the message a poll, with Text as its question. It is not available in private
 	// conversations.
 	Poll *chat.NewPoll
 
@@ -186,10 +185,10 @@ func (c *Client) enqueue(ctx context.Context, m *Message, done func(chat.Ack, er
 	if err := m.check(); err != nil {
 		return 0, err
 	}
-	if err := c.checkMetadata("send", m.Conv, m.Data, m.More); err != nil {
+	if err := checkMessageData("send", m.Conv, m.Data); err != nil {
 		return 0, err
 	}
-	if err := c.checkControls(m); err != nil {
+	if err := checkControls(m); err != nil {
 		return 0, err
 	}
 	if err := c.checkPrivate(m); err != nil {

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"net/http"
 	"net/url"
-	"slices"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
@@ -17,8 +16,7 @@ const moderationBytesMax = 2 << 20
 // Ban removes a user from a group conversation or channel, and prevents the user from reading or joining it until [Client.Unban] is
 // called. The user does not have to be a member. The reason is optional, and is visible to admins and to the user.
 //
-// Only admins can ban users, and only owners can ban admins. Like all methods for bans, restrictions and invite links, Ban requires the
-// server feature "moderation".
+// Only admins can ban users, and only owners can ban admins.
 func (c *Client) Ban(ctx context.Context, conv chat.ConvID, user chat.UserID, reason string) error {
 	return c.changeRestriction(ctx, "ban", http.MethodPut, conv, "/bans/", user, map[string]any{"reason": reason})
 }
@@ -113,10 +111,6 @@ func (c *Client) changeRestriction(ctx context.Context, op, method string, conv 
 // moderate sends a request whose path is relative to a conversation's URL, and retries it on other nodes. It decodes the response into
 // the argument `into`, unless that is nil.
 func (c *Client) moderate(ctx context.Context, op string, conv chat.ConvID, r request, into any) error {
-	if !slices.Contains(c.Welcome().Features, "moderation") {
-		return fault(op, chat.Invalid, "this request requires feature level 4: ask the operator to upgrade the cluster and finalize the upgrade", nil).
-			WithReason(chat.ReasonUpgradeRequired)
-	}
 	r.path = "/v1/conversations/" + url.PathEscape(string(conv)) + r.path
 	return c.callHTTP(ctx, op, r, moderationBytesMax, into)
 }

@@ -33,14 +33,13 @@ type Profile struct {
 	Unknown bool `json:"unknown,omitempty"`
 	// Guest is true if the user can use only the conversations that they were added to.
 	Guest bool `json:"guest"`
-	// Bot is true for a bot account and for an incoming webhook. It requires the server feature "bots".
+	// Bot is true for a bot account and for an incoming webhook.
 	Bot bool `json:"bot,omitempty"`
 	// Status is the user's custom status. It is the zero value if the user has none, or if it has expired.
 	Status chat.CustomStatus `json:"status,omitzero"`
 }
 
-// Profiles returns the profiles of any number of users, in the given order. Like [Client.FindPeople],
-// [Client.FindMembers] and [Client.InCommon], it requires the server feature "people".
+// Profiles returns the profiles of any number of users, in the given order.
 func (c *Client) Profiles(ctx context.Context, users ...chat.UserID) (all []Profile, err error) {
 	for some := range slices.Chunk(users, profilesPerRequest) {
 		ids := make([]string, len(some))
@@ -112,7 +111,7 @@ type FoundMembers struct {
 	Matches     int `json:"matches"`      // total number of matches on all pages
 	MemberCount int `json:"member_count"` // total number of members
 
-	Next    string `json:"next,omitempty"`    // the cursor of the next page; empty on the last page, and from servers up to release 0.4.0
+	Next    string `json:"next,omitempty"`    // the cursor of the next page; empty on the last page
 	Partial bool   `json:"partial,omitempty"` // a search in a large channel may have more matches; a longer text finds them
 }
 
@@ -147,9 +146,5 @@ func (c *Client) InCommon(ctx context.Context, user chat.UserID) ([]Common, erro
 
 // getPeople calls an HTTP route that has no WebSocket equivalent, on any available node.
 func (c *Client) getPeople(ctx context.Context, op, path string, into any) error {
-	if !slices.Contains(c.Welcome().Features, "people") {
-		return fault(op, chat.Invalid, "this request requires feature level 3: ask the operator to finalize the cluster upgrade", nil).
-			WithReason(chat.ReasonUpgradeRequired)
-	}
 	return c.callHTTP(ctx, op, request{method: http.MethodGet, path: path}, peopleBytesMax, into)
 }

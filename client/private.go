@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"sync"
 	"time"
 
@@ -86,9 +85,6 @@ func (c *Client) keyring(op string) (*keyring, error) {
 		return nil, fault(op, chat.Forbidden, "encrypted conversations require a key store for this device: set Config.Keys", nil)
 	}
 	hello := c.Welcome()
-	if !slices.Contains(hello.Features, "sealed") {
-		return nil, fault(op, chat.UnsupportedVer, "this server does not support encrypted conversations yet: ask the operator to finalize the upgrade", nil)
-	}
 	for {
 		k := c.ring.Load()
 		if k != nil && k.cluster == hello.Cluster && k.usable() {

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"net/http"
 	"net/url"
-	"slices"
 
 	"github.com/chatnode/chatnode/chat"
 )
@@ -22,14 +21,12 @@ type PushSubscription struct {
 	Retract  bool   `json:"retract,omitempty"`  // also send a notification when a message has been read, so that the device can dismiss it
 
 	// Locale is the language of the text that the server writes, as a BCP 47 tag such as "de" or "pt-BR". The text is English if Locale is
-	// empty, if the server has no matching translation, or if it lacks the feature "push_locale".
+	// empty, or if the server has no matching translation.
 	Locale string `json:"locale,omitempty"`
 
-	// Shared keeps the shared subscriptions of other users to the same token, for an app with several accounts. It requires the feature
-	// "push_shared".
+	// Shared keeps the shared subscriptions of other users to the same token, for an app with several accounts.
 	Shared bool `json:"shared,omitempty"`
 
-	// These options require the feature "push_app_options".
 	Topic    string `json:"topic,omitempty"`     // APNs: the app's bundle ID, if it differs from the server's push.apns.topic
 	Sandbox  *bool  `json:"sandbox,omitempty"`   // APNs: whether the app is a development build; nil follows the server's push.apns.sandbox
 	Channel  string `json:"channel,omitempty"`   // FCM: the Android notification channel, if it is not "default"
@@ -39,9 +36,6 @@ type PushSubscription struct {
 // SetPushSubscription registers or replaces the push subscription of the client's device. Set [Config.Device], so that the device keeps
 // its ID across restarts.
 func (c *Client) SetPushSubscription(ctx context.Context, s PushSubscription) error {
-	if !slices.Contains(c.Welcome().Features, "push_locale") {
-		s.Locale = "" // older nodes reject unknown fields
-	}
 	body, err := json.Marshal(s)
 	if err != nil {
 		return fault(opPush, chat.Invalid, "cannot encode the request", err)

@@ -1,7 +1,6 @@
 package client
 
 import (
-	"cmp"
 	"context"
 
 	"github.com/chatnode/chatnode/chat"
@@ -23,7 +22,7 @@ func (c *Client) React(ctx context.Context, conv chat.ConvID, message chat.Seq, 
 }
 
 // AddReaction adds a reaction to a message, and keeps the caller's others. If the caller already has it, nothing changes and the
-// acknowledgment has Dup set. It requires the server feature "multiple_reactions".
+// acknowledgment has Dup set.
 func (c *Client) AddReaction(ctx context.Context, conv chat.ConvID, message chat.Seq, emoji string) (chat.Ack, error) {
 	return c.changeReaction(ctx, wire.ReactRequest{Header: in(conv), Target: message, Text: emoji, Action: wire.ReactAdd})
 }
@@ -34,7 +33,7 @@ func (c *Client) RemoveReaction(ctx context.Context, conv chat.ConvID, message c
 }
 
 func (c *Client) changeReaction(ctx context.Context, req wire.ReactRequest) (chat.Ack, error) {
-	switch err := cmp.Or(c.requireFeature(5, opReact, "multiple_reactions", "several reactions to a message"), checkEmoji(req.Conv, req.Text)); {
+	switch err := checkEmoji(req.Conv, req.Text); {
 	case err != nil:
 		return chat.Ack{}, err
 	case req.Text == "":

@@ -18,8 +18,7 @@ type Offer struct {
 	Registers   bool   `json:"registers"`    // the invitation also allows creating an account; see [Registration.Join]
 }
 
-// Offer returns the preview of an invitation without signing in. Only a.Addresses must be set. It requires
-// feature level 3.
+// Offer returns the preview of an invitation without signing in. Only a.Addresses must be set.
 func (a *Account) Offer(ctx context.Context, conv chat.ConvID, code string) (o Offer, err error) {
 	err = a.call(ctx, "/v1/invitation", "", map[string]string{"join": string(conv) + "/" + code}, &o)
 	return o, err
@@ -28,7 +27,7 @@ func (a *Account) Offer(ctx context.Context, conv chat.ConvID, code string) (o O
 // Registration holds the optional parameters of [Account.Register].
 type Registration struct {
 	Invitation string // an account invitation code from an administrator
-	Join       string // alternatively, a conversation invitation as CONVERSATION/CODE; requires feature level 3
+	Join       string // alternatively, a conversation invitation as CONVERSATION/CODE
 	Name       string // the user's display name
 
 	Email      string // an address to verify; requires a server that sends email
@@ -42,7 +41,7 @@ type Registration struct {
 func (a *Account) Register(ctx context.Context, r Registration) (joined chat.ConvID, err error) {
 	body := map[string]string{"user": a.User, "password": a.Password, "device_name": a.Name}
 	for field, value := range map[string]string{"invitation": r.Invitation, "join": r.Join, "name": r.Name, "email": r.Email, "email_proof": r.EmailProof} {
-		if value != "" { // older nodes reject unknown fields
+		if value != "" {
 			body[field] = value
 		}
 	}

@@ -17,19 +17,16 @@ import (
 func (c *Client) Report(ctx context.Context, conv chat.ConvID, message chat.Seq, reason string) error {
 	const op = "report"
 	if !slices.Contains(c.Welcome().Features, "reports") {
-		return fault(op, chat.Invalid, "this server does not accept reports: they require feature level 4 (see chatnode upgrade) and the setting reports.conv", nil)
+		return fault(op, chat.Invalid, "this server does not accept reports: ask the operator to set reports.conv", nil)
 	}
 	return c.post(ctx, op, conv, fmt.Sprintf("/messages/%d/report", message), map[string]string{"reason": reason}, nil)
 }
 
 // EraseAll deletes all messages and reactions that a user has written in a conversation so far. It returns the acknowledgment of the entry
 // that records the request, and the deletions follow in the background. The caller must be an admin of the conversation or have the
-// application role. EraseAll requires the server feature "erase_all".
+// application role.
 func (c *Client) EraseAll(ctx context.Context, conv chat.ConvID, user chat.UserID) (chat.Ack, error) {
 	const op = "erase all"
-	if err := c.requireLevel4(op, "erase_all", "deleting all messages of a user"); err != nil {
-		return chat.Ack{}, err
-	}
 	var reply wire.Reply
 	var body json.RawMessage
 	err := c.post(ctx, op, conv, "/erase", map[string]string{"user": string(user)}, &body)

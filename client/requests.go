@@ -21,9 +21,8 @@ type Conversation struct {
 
 	MembersMax int // member limit; 0 uses the default for the kind
 
-	Permissions chat.Permissions // what the members may do; requires the server feature "permissions"
+	Permissions chat.Permissions // what the members may do
 
-	// These fields require the server feature "channels".
 	Listed bool      // create a public channel that is in the channel directory
 	Data   chat.Data // the application's custom data
 }
@@ -66,8 +65,8 @@ func (c *Client) Create(ctx context.Context, n Conversation) (Created, error) {
 	if n.MembersMax < 0 {
 		return Created{}, fault("create", chat.Invalid, "MembersMax must not be negative", nil)
 	}
-	if err := c.checkSettings("create", n.Permissions, n.Data, n.Listed); err != nil {
-		return Created{}, err
+	if code, msg := n.Data.Check(); code != chat.OK {
+		return Created{}, fault("create", code, msg, nil)
 	}
 	if chat.IsPrivate(n.Conv) {
 		return c.createPrivate(ctx, n)
@@ -117,7 +116,6 @@ type Query struct {
 	Thread chat.Seq // if not 0, the thread that contains this message, including its first message
 	Pinned bool     // the pinned messages
 
-	// The fields Timeline and Answers require the server feature "notify".
 	Timeline bool // all messages except thread-only replies
 	Answers  bool // the latest unread reply in each thread that the user follows
 	Files    bool // the messages that have uploaded attachments

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
@@ -106,16 +105,14 @@ func (c *Client) keepAcknowledged(o *pending, ack *chat.Ack) {
 	}
 }
 
-// isOtherCluster records the cluster ID from a welcome frame, and reports whether the ID has changed. Nodes of
-// version 0.2.0 send no ID. If the previous node sent none, a restored cluster is recognized by the suffix "-r" in
-// its ID.
+// isOtherCluster records the cluster ID from a welcome frame, and reports whether the ID has changed.
 func (c *Client) isOtherCluster(id string) bool {
 	was := c.cluster
 	if id == "" || id == was {
 		return false
 	}
 	c.cluster = clone(id)
-	return c.stats.Connects > 1 && (was != "" || strings.HasSuffix(id, "-r"))
+	return was != ""
 }
 
 const seqInDoubt = "the server was restored from a backup, so the sequence number may now refer to a different entry: reload the conversation"

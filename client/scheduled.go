@@ -19,7 +19,7 @@ const (
 	scheduledPageBytesMax = 4 << 20
 )
 
-// Schedule stores a message that the server sends later, or a reminder. It requires the server feature "scheduled".
+// Schedule stores a message that the server sends later, or a reminder.
 //
 // To change an item, pass it back with its ID and Version. If the item has changed since, or is already being sent, the error has the code
 // [chat.Conflict]. A new item needs no ID, but one from [NewID] makes it safe to call Schedule again after an error.
@@ -127,8 +127,5 @@ func pathOfScheduled(id string) (string, error) {
 }
 
 func (c *Client) callScheduled(ctx context.Context, r request, into any) error {
-	if err := c.requireFeature(6, opSchedule, "scheduled", "scheduling"); err != nil {
-		return err
-	}
 	return c.callHTTP(ctx, opSchedule, r, scheduledPageBytesMax, into)
 }

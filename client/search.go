@@ -18,8 +18,7 @@ type SearchQuery struct {
 	// Text consists of words, "quoted phrases" and the operators from:USER, from:me, in:CONVERSATION, has:link, has:file, -word, after:DATE
 	// and before:DATE, such as before:2026-03-01. A message must match all of them. Quoted text is never an operator.
 	Text string
-	// Prefix makes each unquoted word match as a prefix, for search as you type. A server without the feature
-	// "prefix" matches whole words.
+	// Prefix makes each unquoted word match as a prefix, for search as you type.
 	Prefix bool
 	Conv   chat.ConvID    // the conversation to search; empty searches all of the user's conversations
 	Limit  int            // maximum hits, up to [wire.HitsMax]; 0 uses the server's default
@@ -28,11 +27,10 @@ type SearchQuery struct {
 
 	// Operators has no effect, because operators are always enabled.
 	Operators bool
-	// Languages makes unquoted words match in their other forms, such as plurals. It is a list such as "de,en". A server
-	// without the feature "search_operators" ignores it.
+	// Languages makes unquoted words match in their other forms, such as plurals. It is a list such as "de,en".
 	Languages string
-	// Public also searches the channels of the channel directory that the user has not joined. It requires the server
-	// feature "search_public", and has no effect for guests or together with Conv.
+	// Public also searches the channels of the channel directory that the user has not joined. It has no effect for
+	// guests or together with Conv.
 	Public bool
 }
 
@@ -43,10 +41,6 @@ func (c *Client) Search(ctx context.Context, q SearchQuery) (wire.Found, error) 
 	zone := cmp.Or(q.Zone, time.Local)
 	if chat.IsPrivate(q.Conv) {
 		return c.searchPrivate(ctx, q, zone)
-	}
-	if q.Public && q.Conv == "" && !slices.Contains(c.Welcome().Features, "search_public") { // an older server would ignore it
-		return wire.Found{}, fault("search", chat.Invalid, "searching all public channels requires feature level 7 (see chatnode upgrade)", nil).
-			WithReason(chat.ReasonUpgradeRequired)
 	}
 	return c.searchService(ctx, &wire.SearchRequest{
 		Header: in(q.Conv), Text: resolveDates(q.Text, zone), Prefix: q.Prefix, Limit: uint64(max(q.Limit, 0)), Place: q.Before,
@@ -64,7 +58,7 @@ func (c *Client) searchService(ctx context.Context, req *wire.SearchRequest) (wi
 }
 
 // resolveDates replaces each date in a query with the timestamp of its start in zone. The client does this because
-// the local time zone has no name that the client could send, and older nodes support only fixed offsets.
+// the local time zone has no name that the client could send.
 func resolveDates(query string, zone *time.Location) string {
 	return searchquery.Parts.ReplaceAllStringFunc(query, func(part string) string {
 		name, date, _ := strings.Cut(part, ":")

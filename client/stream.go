@@ -46,7 +46,7 @@ type Stream struct {
 }
 
 // Stream starts a streamed message. Its text begins with m.Text, which may be empty. Nothing is sent until the stream has text. The
-// stream fails when ctx is done. It requires the server feature "streaming".
+// stream fails when ctx is done.
 func (c *Client) Stream(ctx context.Context, m Message) (*Stream, error) {
 	return c.startStream(ctx, m, 0)
 }
@@ -61,7 +61,7 @@ func (c *Client) ResumeStream(ctx context.Context, conv chat.ConvID, message cha
 }
 
 func (c *Client) startStream(ctx context.Context, m Message, seq chat.Seq) (*Stream, error) {
-	if err := c.checkMetadata(opStream, m.Conv, m.Data, true); err != nil {
+	if err := checkMessageData(opStream, m.Conv, m.Data); err != nil {
 		return nil, err
 	}
 	s := &Stream{c: c, message: m, ack: chat.Ack{Seq: seq}, written: wake.New(), finish: make(chan struct{}), done: make(chan struct{})}

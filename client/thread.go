@@ -13,32 +13,29 @@ import (
 // The methods in this file identify a thread by any message in it.
 
 // Follow subscribes the user to notifications for new replies in the thread that contains the given message. A user
-// who replies or is mentioned in a thread follows it automatically. Follow requires the server feature "notify".
+// who replies or is mentioned in a thread follows it automatically.
 func (c *Client) Follow(ctx context.Context, conv chat.ConvID, message chat.Seq) error {
 	_, err := c.submit(ctx, &wire.FollowRequest{Header: in(conv), Target: message})
 	return err
 }
 
 // Unfollow stops the notifications for the thread that contains the given message, until the user replies or is
-// mentioned there again. It requires the server feature "notify".
+// mentioned there again.
 func (c *Client) Unfollow(ctx context.Context, conv chat.ConvID, message chat.Seq) error {
 	_, err := c.submit(ctx, &wire.UnfollowRequest{Header: in(conv), Target: message})
 	return err
 }
 
 // Following returns whether the user follows the thread that contains the given message, and the user's read position
-// in that thread. It requires the server feature "notify".
+// in that thread.
 func (c *Client) Following(ctx context.Context, conv chat.ConvID, message chat.Seq) (wire.ThreadState, error) {
 	r, err := c.do(ctx, &wire.ThreadRequest{Header: in(conv), Target: message})
 	return r.Thread, err
 }
 
 // Threads returns one page of the threads that the user follows: first those with unread replies, and then by latest reply. The cursor
-// is [chat.ThreadPage.Next] of the previous page, or "". A limit of 0 uses the server's default. Threads requires the server feature "threads".
+// is [chat.ThreadPage.Next] of the previous page, or "". A limit of 0 uses the server's default.
 func (c *Client) Threads(ctx context.Context, cursor string, limit int) (page chat.ThreadPage, err error) {
-	if err := c.requireFeature(5, "threads", "threads", "listing followed threads"); err != nil {
-		return page, err
-	}
 	query := url.Values{}
 	if cursor != "" {
 		query.Set("page", cursor)
@@ -56,21 +53,20 @@ func (c *Client) Threads(ctx context.Context, cursor string, limit int) (page ch
 }
 
 // MarkThread marks the thread that contains the given message as read, up to the sequence number `read`. If `message`
-// is 0, it marks all threads of the conversation as read. It requires the server feature "notify".
+// is 0, it marks all threads of the conversation as read.
 func (c *Client) MarkThread(ctx context.Context, conv chat.ConvID, message, read chat.Seq) error {
 	_, err := c.do(ctx, &wire.MarkThreadRequest{Header: in(conv), Target: message, Read: read})
 	return err
 }
 
-// SetNotify sets the user's notification preference for a conversation, and unmutes the conversation. It requires the
-// server feature "notify".
+// SetNotify sets the user's notification preference for a conversation, and unmutes the conversation.
 func (c *Client) SetNotify(ctx context.Context, conv chat.ConvID, notify chat.Notify) error {
 	_, err := c.submit(ctx, &wire.SetRequest{Header: in(conv), Notify: &notify, MutedUntilMS: new(int64)})
 	return err
 }
 
 // Mute suppresses all notifications from a conversation, including mentions, until the given time. The zero time
-// unmutes the conversation. Mute requires the server feature "feed".
+// unmutes the conversation.
 func (c *Client) Mute(ctx context.Context, conv chat.ConvID, until time.Time) error {
 	_, err := c.submit(ctx, &wire.SetRequest{Header: in(conv), MutedUntilMS: new(max(until.UnixMilli(), 0))})
 	return err

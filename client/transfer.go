@@ -78,8 +78,7 @@ func (c *Client) closeRoutes() {
 	}
 }
 
-// KeepsFiles reports whether the server accepts file uploads. Older servers accept only attachments that are
-// hosted elsewhere.
+// KeepsFiles reports whether the server accepts file uploads.
 func (c *Client) KeepsFiles() bool { return slices.Contains(c.Welcome().Features, "files") }
 
 func filePath(conv chat.ConvID, file string) string {

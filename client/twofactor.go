@@ -33,7 +33,7 @@ func (a *Account) ResetPasswordWithProof(ctx context.Context, link string, proof
 
 // open starts a session. The idempotency key lets another node recognize a retry, which would otherwise be a second use of the code or link.
 func (a *Account) open(ctx context.Context, path string, body map[string]any, proof twofactor.Proof) (chat.UserID, []string, error) {
-	if proof.Code != "" || proof.Challenge != "" { // older nodes reject unknown fields
+	if proof.Code != "" || proof.Challenge != "" {
 		body["second_factor"] = proof
 	}
 	var answer struct {
@@ -60,7 +60,7 @@ func (a *Account) TOTPChallenge(ctx context.Context, link string) (challenge two
 	return challenge, err
 }
 
-// TwoFactorStatus returns the caller's second factors. Like the methods that change them, it requires the server feature "two_factor".
+// TwoFactorStatus returns the caller's second factors.
 func (c *Client) TwoFactorStatus(ctx context.Context) (status twofactor.Status, err error) {
 	err = c.callTwoFactor(ctx, http.MethodGet, "", nil, &status)
 	return status, err
@@ -104,9 +104,6 @@ func (c *Client) RegenerateRecoveryCodes(ctx context.Context) ([]string, error) 
 // callTwoFactor is like [Client.callHTTP], but does not wait for a rate limit to end. By then the code would have expired, and would count
 // as another wrong guess.
 func (c *Client) callTwoFactor(ctx context.Context, method, route string, body, out any) error {
-	if err := c.requireFeature(7, opTwoFactor, "two_factor", "two-factor sign-in"); err != nil {
-		return err
-	}
 	encoded, err := json.Marshal(body)
 	if err != nil {
 		return fault(opTwoFactor, chat.Invalid, "the passkey is not valid JSON", err)

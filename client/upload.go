@@ -106,8 +106,6 @@ func (c *Client) checkUpload(u *Upload, a *chat.Attachment) error {
 		return fault(op, chat.Invalid, "the upload's Data field must be set, and its Size field must not be negative", nil)
 	case code != chat.OK:
 		return fault(op, code, msg, nil)
-	case !c.KeepsFiles():
-		return fault(op, chat.UnsupportedVer, "this server does not support file uploads yet: ask the operator to upgrade all nodes and finalize the upgrade", nil)
 	case limit > 0 && uint64(u.Size) > limit:
 		return fault(op, chat.TooLarge, fmt.Sprintf("the file is too large: it has %d bytes, and the server's limit is %d", u.Size, limit), nil).
 			WithReason(chat.ReasonFileTooLarge).WithArgs(chat.Args{Limit: int64(limit)})

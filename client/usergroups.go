@@ -23,7 +23,7 @@ type knownUserGroups struct {
 }
 
 // UserGroups returns all user groups without their members, or none to a guest. To mention one, put its handle into [Message.Mentions],
-// as [MentionedUsers] does. It requires the server feature "user_groups".
+// as [MentionedUsers] does.
 func (c *Client) UserGroups(ctx context.Context) ([]chat.UserGroup, error) {
 	var list struct {
 		UserGroups []chat.UserGroup `json:"user_groups"`
@@ -45,11 +45,7 @@ func (c *Client) UserGroupReach(ctx context.Context, conv chat.ConvID, handle st
 }
 
 func (c *Client) getUserGroups(ctx context.Context, path string, into any) error {
-	const op = "user groups"
-	if err := c.requireFeature(7, op, "user_groups", op); err != nil {
-		return err
-	}
-	return c.getPeople(ctx, op, path, into)
+	return c.getPeople(ctx, "user groups", path, into)
 }
 
 // revealedMentions returns the mentions of an encrypted message that the server may see: those of members and of user groups.

@@ -8,7 +8,6 @@ import (
 	"net/url"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/humanize"
 )
 
 // UserSearch selects the users that [Client.Users] yields. The zero value selects all users.
@@ -17,20 +16,15 @@ type UserSearch struct {
 	Filter string // "active", "disabled", "deleted", "admins", "bots" or "guests"
 }
 
-// Users yields the matching users in the order of their IDs, after the user whose ID equals the text. It stops after the first error. It
-// requires feature level 4.
+// Users yields the matching users in the order of their IDs, after the user whose ID equals the text. It stops after the first error.
 func (c *Client) Users(ctx context.Context, search UserSearch) iter.Seq2[User, error] {
 	return eachListed(search.Text, func(query url.Values) ([]User, string, error) {
 		var page struct {
 			Users []User
 			Next  string
-			Total *int
 		}
 		query.Set("filter", cmp.Or(search.Filter, "all"))
 		err := c.Do(ctx, Request{Path: usersPath, Query: query}, &page)
-		if err == nil && page.Total == nil { // an older node has ignored the parameters
-			err = humanize.New("users", chat.Invalid, "the server cannot search users: upgrade it, and run chatnode upgrade --finalize", nil)
-		}
 		return page.Users, page.Next, err
 	})
 }
@@ -83,14 +77,14 @@ func (c *Client) CreateAPIKey(ctx context.Context, bot chat.UserID, name string,
 	return created.Key, err
 }
 
-// SetDefaultChannel decides whether new accounts are added to a channel of the channel directory. It requires feature level 4.
+// SetDefaultChannel decides whether new accounts are added to a channel of the channel directory.
 func (c *Client) SetDefaultChannel(ctx context.Context, conv chat.ConvID, isDefault bool) error {
 	body := map[string]any{"conv": conv, "default": isDefault}
 	return c.Do(ctx, Request{Method: http.MethodPost, Path: "/v1/admin/channels/default", Body: body, Idempotent: true}, nil)
 }
 
 // SetChannelListed makes a channel public and lists it in the channel directory, or makes it private. Every user can read the whole history
-// of a public channel. It requires feature level 4.
+// of a public channel.
 func (c *Client) SetChannelListed(ctx context.Context, conv chat.ConvID, listed bool) error {
 	body := map[string]any{"conv": conv, "listed": listed}
 	return c.Do(ctx, Request{Method: http.MethodPost, Path: "/v1/admin/channels/listed", Body: body, Idempotent: true}, nil)

@@ -70,7 +70,7 @@ func (c *Client) readChanges(ctx context.Context, o ChangesOptions, retry bool) 
 	}
 	r := Request{Method: http.MethodPost, Path: "/v1/changes", Body: body, Idempotent: retry, Timeout: o.Wait + attemptTimeout}
 	if err := c.Do(ctx, r, &response); err != nil {
-		return ChangePage{}, explainOldServer(err)
+		return ChangePage{}, err
 	}
 	if response.Cursor == "" {
 		return ChangePage{}, invalid("the response has no cursor; check that the address belongs to a chatnode server")
@@ -99,14 +99,6 @@ func parseChange(text string) (Change, error) {
 		return Change{}, humanize.New("changes", chat.Invalid, "cannot parse the entries of a change", err)
 	}
 	return Change{Conv: page.Conv, Entries: page.Entries}, nil
-}
-
-// explainOldServer adds advice to the error of a server that does not know a route of the change stream.
-func explainOldServer(err error) error {
-	if chat.CodeOf(err) != chat.NotFound {
-		return err
-	}
-	return humanize.New("changes", chat.NotFound, "the server has no change stream; update it, and run chatnode upgrade --finalize", err)
 }
 
 // FollowChanges returns an iterator over the pages of the change stream. It yields each page that advances the cursor, even if the page is
@@ -150,10 +142,10 @@ func (c *Client) FollowChanges(ctx context.Context, options ChangesOptions) iter
 
 // EnableChanges enables the change stream for the whole cluster. It requires an administrator, and has no effect if the stream is enabled.
 func (c *Client) EnableChanges(ctx context.Context) error {
-	return explainOldServer(c.Do(ctx, Request{Method: http.MethodPost, Path: "/v1/admin/changes/enable", Idempotent: true}, nil))
+	return c.Do(ctx, Request{Method: http.MethodPost, Path: "/v1/admin/changes/enable", Idempotent: true}, nil)
 }
 
 // DisableChanges disables the change stream, which expires all cursors and stops all cluster webhooks. It requires an administrator.
 func (c *Client) DisableChanges(ctx context.Context) error {
-	return explainOldServer(c.Do(ctx, Request{Method: http.MethodPost, Path: "/v1/admin/changes/disable", Idempotent: true}, nil))
+	return c.Do(ctx, Request{Method: http.MethodPost, Path: "/v1/admin/changes/disable", Idempotent: true}, nil)
 }

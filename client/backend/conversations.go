@@ -87,7 +87,7 @@ type ListedConversation struct {
 	Head   chat.Seq    `json:"head"`           // the latest sequence number
 	MsgNo  chat.MsgNo  `json:"msg_no"`         // the number of messages that have been sent
 	TimeMS int64       `json:"time"`           // the time of the latest entry, in Unix milliseconds
-	Data   chat.Data   `json:"data,omitempty"` // the custom data; requires feature level 8
+	Data   chat.Data   `json:"data,omitempty"` // the custom data
 }
 
 // Conversations yields every conversation of the cluster, in no particular order. It stops after the first error.
@@ -96,22 +96,17 @@ func (c *Client) Conversations(ctx context.Context) iter.Seq2[ListedConversation
 }
 
 // FilterConversations is like [Client.Conversations], but yields only those whose custom data meets a condition, as in [wire.FeedFilter].
-// It requires feature level 8.
 func (c *Client) FilterConversations(ctx context.Context, data chat.Data) iter.Seq2[ListedConversation, error] {
 	return eachListed("", func(query url.Values) ([]ListedConversation, string, error) {
 		var page struct {
 			Conversations []ListedConversation
 			Page          string
-			Filtered      bool
 		}
 		query.Del("q")
 		if data != "" {
 			query.Set("data", string(data))
 		}
 		err := c.Do(ctx, Request{Path: "/v1/admin/conversations", Query: query, AsApp: true}, &page)
-		if err == nil && data != "" && !page.Filtered {
-			return nil, "", invalid("the server cannot filter all conversations; upgrade it to feature level 8")
-		}
 		return page.Conversations, page.Page, err
 	})
 }
@@ -123,7 +118,7 @@ func (c *Client) UserConversations(ctx context.Context, user chat.UserID, before
 }
 
 // FilterUserConversations is like [Client.UserConversations], but returns only the conversations that match a filter. A page can be empty
-// although more follow. It requires the server feature "feed_filters".
+// although more follow.
 func (c *Client) FilterUserConversations(ctx context.Context, user chat.UserID, filter wire.FeedFilter, before string) (wire.Feed, error) {
 	if user == "" { // the request would list the application's own conversations
 		return wire.Feed{}, invalid("specify the user whose conversations to list")

@@ -16,7 +16,7 @@ func (c *Client) SendTestEmail(ctx context.Context, to string) error {
 }
 
 // InviteByEmail sends a single-use invitation to register, which is valid for at most 30 days. The locale is the language of the email,
-// such as "de", or "" for English. InviteByEmail requires email settings and feature level 5.
+// such as "de", or "" for English. InviteByEmail requires email settings.
 func (c *Client) InviteByEmail(ctx context.Context, to, locale string, ttl time.Duration) error {
 	body := map[string]any{"to": to, "locale": locale, "ttl_seconds": int64(ttl / time.Second)}
 	return c.Do(ctx, Request{Method: http.MethodPost, Path: "/v1/admin/invitations/email", Body: body}, nil)

@@ -25,13 +25,13 @@ func (c *Client) Import(ctx context.Context, conv chat.ConvID, b imports.Batch) 
 	return state, err
 }
 
-// Imports returns a page of the conversations that imports have created. `after` is "" or [imports.List.Next]. It requires feature level 5.
+// Imports returns a page of the conversations that imports have created. `after` is "" or [imports.List.Next].
 func (c *Client) Imports(ctx context.Context, after string) (list imports.List, err error) {
 	err = c.Do(ctx, Request{Path: imports.ListPath, Query: url.Values{"after": {after}}}, &list)
 	return list, err
 }
 
-// ImportLog returns a page of an imported conversation's entries. `after` is 0 or [imports.Log.Next]. It requires feature level 5.
+// ImportLog returns a page of an imported conversation's entries. `after` is 0 or [imports.Log.Next].
 func (c *Client) ImportLog(ctx context.Context, conv chat.ConvID, after chat.Seq) (log imports.Log, err error) {
 	err = c.Do(ctx, Request{Path: Path(imports.ListPath, conv), Query: url.Values{"after": {strconv.FormatUint(uint64(after), 10)}}}, &log)
 	return log, err

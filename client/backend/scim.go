@@ -29,10 +29,10 @@ type SCIMMapping struct {
 	OverLimit int         `json:"over_limit"` // users who were not added because the conversation is full
 	LastOwner bool        `json:"last_owner"` // the only owner has left the groups, but was not removed
 
-	MembersMax int `json:"members_max"` // the member limit, if users are over it; from feature level 5
+	MembersMax int `json:"members_max"` // the member limit, if users are over it
 }
 
-// SCIMGroups yields the SCIM groups whose name contains text, oldest first. It stops after the first error. It requires feature level 4.
+// SCIMGroups yields the SCIM groups whose name contains text, oldest first. It stops after the first error.
 func (c *Client) SCIMGroups(ctx context.Context, text string) iter.Seq2[SCIMGroup, error] {
 	return eachListed(text, func(query url.Values) ([]SCIMGroup, string, error) {
 		var page struct {

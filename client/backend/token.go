@@ -21,7 +21,7 @@ type TokenOptions struct {
 	// an empty list allows nothing.
 	Can []auth.Scopes
 
-	// Confined limits the token to the user's own conversations and their members, as for a guest. It requires feature level 7.
+	// Confined limits the token to the user's own conversations and their members, as for a guest.
 	Confined bool
 }
 

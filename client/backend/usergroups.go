@@ -9,7 +9,7 @@ import (
 
 const userGroupsPath = "/v1/admin/user-groups"
 
-// UserGroups returns all user groups without their members. User groups require feature level 7.
+// UserGroups returns all user groups without their members.
 func (c *Client) UserGroups(ctx context.Context) ([]chat.UserGroup, error) {
 	var list struct {
 		UserGroups []chat.UserGroup `json:"user_groups"`

@@ -67,7 +67,7 @@ func (c *Client) ResetPassword(ctx context.Context, user chat.UserID, password s
 	return c.Do(ctx, Request{Method: http.MethodPost, Path: usersPath + "/reset", Body: body, Idempotent: true}, nil)
 }
 
-// ResetTwoFactor removes a user's second factors and recovery codes, and signs the user out everywhere. It requires feature level 7.
+// ResetTwoFactor removes a user's second factors and recovery codes, and signs the user out everywhere.
 func (c *Client) ResetTwoFactor(ctx context.Context, user chat.UserID) error {
 	return c.Do(ctx, Request{Method: http.MethodPost, Path: usersPath + "/two-factor/reset", Body: map[string]any{"user": user}, Idempotent: true}, nil)
 }
@@ -83,7 +83,7 @@ func (c *Client) EnableUser(ctx context.Context, user chat.UserID) error {
 }
 
 // SetGuest converts a user to a guest, who can use only the conversations that they were added to, or back to a member. The user need not
-// have connected yet. It requires feature level 6.
+// have connected yet.
 func (c *Client) SetGuest(ctx context.Context, user chat.UserID, guest bool) error {
 	return c.moderateUser(ctx, "/guest", map[string]any{"user": user, "guest": guest})
 }

@@ -64,19 +64,19 @@ func (c *Client) PutWebhook(ctx context.Context, name string, s WebhookSettings)
 		body["lanes"] = s.Lanes
 	}
 	err = c.Do(ctx, Request{Method: http.MethodPut, Path: Path(webhooksPath, name), Body: body}, &response)
-	return response.Secret, explainOldServer(err)
+	return response.Secret, err
 }
 
 // Webhooks returns all cluster webhooks, sorted by name.
 func (c *Client) Webhooks(ctx context.Context) ([]Webhook, error) {
 	var response struct{ Webhooks []Webhook }
 	err := c.Do(ctx, Request{Path: webhooksPath}, &response)
-	return response.Webhooks, explainOldServer(err)
+	return response.Webhooks, err
 }
 
 // DeleteWebhook deletes a cluster webhook. It succeeds if there is none.
 func (c *Client) DeleteWebhook(ctx context.Context, name string) error {
-	return explainOldServer(c.Do(ctx, Request{Method: http.MethodDelete, Path: Path(webhooksPath, name), Idempotent: true}, nil))
+	return c.Do(ctx, Request{Method: http.MethodDelete, Path: Path(webhooksPath, name), Idempotent: true}, nil)
 }
 
 // RotateWebhookSecret gives a cluster webhook a new secret and returns it. For the duration of the overlap, requests are signed with both

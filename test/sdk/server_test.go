@@ -52,13 +52,13 @@ func (s *server) Read(ctx context.Context, req []byte) ([]byte, error) {
 	return answer, err
 }
 
-// run runs a test in virtual time, against a server at the given feature level.
-func run(t *testing.T, level fsm.Level, test func(*testing.T, *server)) {
+// run runs a test in virtual time.
+func run(t *testing.T, test func(*testing.T, *server)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(time.UnixMilli(1_760_000_000_000))) // the time at which the state machine's clock starts
 		s := &server{Cluster: sessiontest.New(t), t: t, conns: make(chan net.Conn), done: make(chan struct{})}
-		s.Do(t, fsm.RaiseLevel{To: level})
+		s.Do(t, fsm.RaiseLevel{To: fsm.LevelMax})
 		s.Room(t, room, "bob", "cy")
 		cfg, deps, log := session.DefaultConfig(), s.Deps(), slog.New(slog.DiscardHandler)
 		sessiontest.UseBackend(deps, s)

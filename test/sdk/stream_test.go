@@ -9,11 +9,10 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/fsm"
 )
 
 func TestStreamedReplyCostsEachReaderLessThan150KB(t *testing.T) {
-	run(t, fsm.Level4, func(t *testing.T, s *server) {
+	run(t, func(t *testing.T, s *server) {
 		t.Helper()
 		const tokens, duration = 1500, 30 * time.Second // of 5 bytes each
 		bot, readers := s.connect("ann"), []*user{s.connect("bob"), s.connect("cy")}
@@ -126,7 +125,7 @@ func TestStream(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			run(t, fsm.Level4, func(t *testing.T, s *server) {
+			run(t, func(t *testing.T, s *server) {
 				t.Helper()
 				bot, timeline := s.connect("ann"), must(s.connect("bob").Timeline(t.Context(), room))(t)
 				stream := must(bot.Stream(t.Context(), client.Message{Conv: room}))(t)
@@ -134,18 +133,4 @@ func TestStream(t *testing.T) {
 			})
 		})
 	}
-}
-
-func TestLevel4FeaturesAreNotSilentlyIgnored(t *testing.T) {
-	run(t, fsm.Level3, func(t *testing.T, s *server) {
-		t.Helper()
-		ann := s.connect("ann")
-		seq := must(ann.Send(t.Context(), client.Message{Conv: room, Text: "hi"}))(t).Seq
-		_, err := ann.Stream(t.Context(), client.Message{Conv: room})
-		wantCode(t, "Stream", err, chat.Invalid, "feature level 4")
-		_, err = ann.Send(t.Context(), client.Message{Conv: room, Text: "hi", Data: chat.EmptyData})
-		wantCode(t, "Send with data", err, chat.Invalid, "feature level 4")
-		_, err = ann.EditMessage(t.Context(), room, seq, client.Revision{Text: "*hi*", ContentType: "text/markdown"})
-		wantCode(t, "EditMessage with a content type", err, chat.Invalid, "feature level 4")
-	})
 }

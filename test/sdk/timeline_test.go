@@ -12,7 +12,6 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/fsm"
 )
 
 // displayed describes what a user interface would show of each message.
@@ -63,7 +62,7 @@ func act(t *testing.T, r *rand.Rand, u *user, sent *[]chat.Seq) {
 // A timeline that applies live entries, and loads older pages while those messages change, must equal one that is loaded at the end.
 func TestTimelineMatchesHistory(t *testing.T) {
 	for seed := range uint64(3) {
-		run(t, fsm.Level4, func(t *testing.T, s *server) {
+		run(t, func(t *testing.T, s *server) {
 			t.Helper()
 			r, users := rand.New(rand.NewPCG(seed, 0)), []*user{s.connect("ann"), s.connect("bob"), s.connect("cy")}
 			sent := []chat.Seq{must(users[0].Send(t.Context(), client.Message{Conv: room, Text: "first"}))(t).Seq}
@@ -92,7 +91,7 @@ func TestTimelineMatchesHistory(t *testing.T) {
 }
 
 func TestTimelineFetchesEditsThatDoNotFitIntoThePage(t *testing.T) {
-	run(t, fsm.Level4, func(t *testing.T, s *server) {
+	run(t, func(t *testing.T, s *server) {
 		t.Helper()
 		ann, long := s.connect("ann"), strings.Repeat("x", 90_000)
 		for range 6 {
@@ -109,7 +108,7 @@ func TestTimelineFetchesEditsThatDoNotFitIntoThePage(t *testing.T) {
 }
 
 func TestTimelineKeepsALimitedNumberOfMessages(t *testing.T) {
-	run(t, fsm.Level4, func(t *testing.T, s *server) {
+	run(t, func(t *testing.T, s *server) {
 		t.Helper()
 		const total = 1020
 		timeline := must(s.connect("bob").Timeline(t.Context(), room))(t)
@@ -127,7 +126,7 @@ func TestTimelineKeepsALimitedNumberOfMessages(t *testing.T) {
 
 // A retention period is set while one timeline is open, and before another is loaded. Both drop the message when it expires.
 func TestTimelineDropsExpiredMessages(t *testing.T) {
-	run(t, fsm.Level4, func(t *testing.T, s *server) {
+	run(t, func(t *testing.T, s *server) {
 		t.Helper()
 		ann, early := s.connect("ann"), must(s.connect("bob").Timeline(t.Context(), room))(t)
 		must(ann.Send(t.Context(), client.Message{Conv: room, Text: "first"}))(t)
@@ -145,7 +144,7 @@ func TestTimelineDropsExpiredMessages(t *testing.T) {
 }
 
 func TestTimelineNotifiesAllObserversAndEnds(t *testing.T) {
-	run(t, fsm.Level4, func(t *testing.T, s *server) {
+	run(t, func(t *testing.T, s *server) {
 		t.Helper()
 		timeline := must(s.connect("bob").Timeline(t.Context(), room))(t)
 		first, second := timeline.Snapshot(), timeline.Snapshot()
