@@ -15,7 +15,7 @@ function TicketHeader(props) {
   const name = useName(colleague);
   const [failure, setFailure] = useState("");
   const handOver = async () => {
-    await chat.members(conv, [{ user: colleague, role: "owner" }], { unread: chat.has("keep_unread") });
+    await chat.members(conv, [{ user: colleague, role: "owner" }], { unread: true });
     await chat.members(conv, [{ user, role: "none" }]);
   };
   const close = () => chat.alter(conv, { data: { status: "closed" } });

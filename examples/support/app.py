@@ -11,7 +11,7 @@ import threading
 import time
 from urllib.parse import parse_qs, quote, unquote, urlsplit
 
-from chatnode import Backend, ChatError, FileStore, RejectedError
+from chatnode import Backend, ChatError, FileStore
 from chatnode.models import Button, CurrentMessage, MemberChange, NewConversation, NewMessage
 
 NODES = os.environ.get("NODES", "http://127.0.0.1:7400").split(",")
@@ -40,14 +40,9 @@ def reply(question: CurrentMessage, key: str) -> None:
 
 
 def hand_over(ticket: str, key: str) -> None:
-    members, agent = t"/v1/conversations/{ticket}/members", {"changes": [{"user": "sam", "role": "owner"}]}
-    try:
-        backend.request("POST", members, {**agent, "unread": True}, key=key + "/add")
-    except RejectedError as error:
-        if error.status != 400:  # the status of `unread` below feature level 9
-            raise
-        backend.request("POST", members, agent, key=key + "/add")
-    assistant.send(ticket, "A colleague will answer here.", key=key).ack()  # unread for the agent at any feature level
+    members = t"/v1/conversations/{ticket}/members"
+    backend.request("POST", members, {"changes": [{"user": "sam", "role": "owner"}], "unread": True}, key=key + "/add")
+    assistant.send(ticket, "A colleague will answer here.", key=key).ack()
     backend.request("POST", members, {"changes": [{"user": "assistant", "role": "none"}]}, key=key + "/leave")
 
 

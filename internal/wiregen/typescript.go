@@ -3,6 +3,7 @@ package main
 import (
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/chatnode/chatnode/chat"
@@ -70,13 +71,13 @@ func typeScript() ([]byte, error) {
 }
 
 func tsPermissions() ([]byte, error) {
-	var f file
-	f.line("%s/** The permissions, newest first, each with the server feature and the feature level that it requires. */", banner)
-	f.line("export const permissions = [")
-	for _, p := range slices.Backward(chat.PermissionFields) {
-		f.line("  [%q, %q, %d],", p.Name, p.Feature, p.Level)
+	var names []string
+	for _, p := range chat.PermissionFields {
+		names = append(names, strconv.Quote(p.Name))
 	}
-	f.line("] as const;\n\nexport type PermissionName = (typeof permissions)[number][0];")
+	var f file
+	f.line("%s/** The settings that say what the members of a conversation may do. */", banner)
+	f.line("export type PermissionName = %s;", strings.Join(names, " | "))
 	return f.Bytes(), nil
 }
 

@@ -37,7 +37,6 @@ var chunks = map[string][]string{
 		"channels/browse-dialog.js",
 		"settings/settings.js", "settings/status-dialog.js", "shell/restored.js", "shell/shortcuts-dialog.js",
 	},
-	"js/lazy/attach.js":        {"composer/attach-url-dialog.js"},
 	"js/lazy/calls.js":         {"calls/layer.js"},
 	"js/lazy/files/index.js":   {"attachments/index.js", "../sdk/media/file-client.js"},
 	"js/lazy/files/later.js":   {"attachments/gallery.js", "attachments/picture-editor.js", "attachments/viewer.js", "../sdk/media/draw.js"},

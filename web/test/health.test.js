@@ -85,7 +85,9 @@ test("many faults of one kind make one recommendation", () => {
 });
 
 test("a broken link, a slow disk and a slow node are named", () => {
-  const nodes = [{ node: "a", reachable: true, slow_disk: true }, { node: "b", reachable: true, slow: "network" }, { node: "c", reachable: true }];
+  const nodes = [
+    { node: "a", reachable: true, slow: "disk", slow_disk: true }, { node: "b", reachable: true, slow: "network" }, { node: "c", reachable: true },
+  ];
   const status = { nodes, groups: [], upgrade: {}, broken_links: [{ from: "f", to: "a" }] };
   const titles = recommendations({ status, series: {}, events: [], since: new Map() }, 0).map(({ title }) => title);
   assert.deepEqual(titles, ["a has a slow disk", "The link between f and a is broken", "b is much slower than the other nodes"]);

@@ -11,7 +11,7 @@ import { candidates } from "../static/sdk/search/people.js";
 const handles = [...Array.from({ length: 998 }, (_, i) => `eu${i}-support`), "bob", "support"];
 const groups = new Map(handles.map((handle) => [handle, { handle, name: "", member_count: 70, member: true }]));
 const info = { kind: "channel", role: "writer", member_count: 2, members: [{ user: "ann" }, { user: "bob" }] };
-const audience = { conv: "tea", me: "ann", info, entries: [], notifies: true, groups, profile: () => ({ name: "Support Smith" }) };
+const audience = { conv: "tea", me: "ann", info, entries: [], groups, profile: () => ({ name: "Support Smith" }) };
 
 test("a handle wins over a first name, and a member's ID over a handle", () => {
   assert.deepEqual(mentionsOf("@Support, @nobody and `@eu1-support`", audience), ["support"]);

@@ -7,7 +7,7 @@ import type { FeedRow, Info, Role } from "./protocol.js";
 /** What the server and the token allow in every conversation. */
 export interface Grants {
   user: string;
-  /** The server's features. */
+  /** The server's features. The list is empty before the first connection. */
   features: readonly string[];
   /** Whether the user is a guest or has a confined token. They cannot create, browse or widen conversations, whatever their role. */
   guest: boolean;
@@ -30,12 +30,6 @@ export interface Standing {
   can?: Grants["can"];
 }
 
-/** The user and the server's features. */
-interface Account {
-  me: string;
-  has(feature: string): boolean;
-}
-
 /** The roles of members, from the highest to the lowest. */
 export const ranks: readonly Role[] = ["owner", "admin", "writer", "reader"];
 
@@ -43,6 +37,8 @@ export const ranks: readonly Role[] = ["owner", "admin", "writer", "reader"];
 export const tokenAllows = ({ can }: Pick<Grants, "can">, permission: "read" | "send" | "manage" | "direct" | "profile"): boolean =>
   !can || can.includes(permission);
 
+// Before the first connection, the user may yet turn out to be a guest or to have a restricted token.
+const areKnown = ({ features }: Grants) => features.length > 0;
 const isManager = (role?: string) => role === "owner" || role === "admin";
 const roleIn = ({ info, row }: Standing) => info?.role ?? row.role;
 // The conversation list learns of a removal, whereas `info` can no longer be read afterwards.
@@ -95,11 +91,11 @@ export const mayModerate = (s: Standing): boolean => mayManage(s) && !s.asGuest;
 export const mayRemove = (s: Standing, role: string | undefined): boolean => owns(s) || (mayManage(s) && !isManager(role));
 
 /** Whether to offer banning a user. `info` lists only the first members of a large conversation, so the user's role may be unknown. */
-export const mayBan = (account: Account, s: Standing, user: string, role = s.info?.members.find((member) => member.user === user)?.role): boolean =>
-  mayRemove(s, role) && !s.asGuest && user !== account.me && !s.ended && account.has("moderation");
+export const mayBan = (me: string, s: Standing, user: string, role = s.info?.members.find((member) => member.user === user)?.role): boolean =>
+  mayRemove(s, role) && !s.asGuest && user !== me && !s.ended;
 
 /** Whether to offer stopping a member from posting for a time. */
-export const mayRestrict = (account: Account, s: Standing, user: string, role: Role): boolean => role === "writer" && mayBan(account, s, user, role);
+export const mayRestrict = (me: string, s: Standing, user: string, role: Role): boolean => role === "writer" && mayBan(me, s, user, role);
 
 /** What the user may do outside of a conversation. */
 export interface AccountPermissions extends Record<"guest" | "createGroup" | "createDirect" | "browse" | "search" | "editProfile", boolean> {
@@ -116,8 +112,8 @@ export function accountPermissionsOf(grants: Grants): AccountPermissions {
     guest,
     createGroup: !guest && tokenAllows(grants, "manage"),
     createDirect: tokenAllows(grants, "direct") && tokenAllows(grants, "send"),
-    browse: !guest && has("channels"),
-    search: has("search") && tokenAllows(grants, "read"),
+    browse: areKnown(grants) && !guest,
+    search: areKnown(grants) && tokenAllows(grants, "read"),
     editProfile: tokenAllows(grants, "profile"),
   };
 }
@@ -142,20 +138,20 @@ export function standingOf(grants: Grants, id: string, state: { info?: Info; row
 
 /** Returns what the user may do in a conversation. While their role is unknown, they may post, so that they can write offline. */
 export function permissionsOf(grants: Grants, s: Standing & { id: string }): Permissions {
-  const has = (feature: string) => grants.features.includes(feature);
+  const known = areKnown(grants);
   const member = !s.ended && !s.info?.non_member && (listedRoleIn(s) ?? "none") !== "none";
   const post = mayPost(s) && !s.row.blocked;
-  const react = has("messages") && mayWrite(s) && !s.row.blocked;
-  const deleteOwn = has("messages") && tokenAllows(grants, "send"); // even as a former member
+  const react = known && mayWrite(s) && !s.row.blocked;
+  const deleteOwn = known && tokenAllows(grants, "send"); // even as a former member
   return {
     post,
-    attach: post && has("files"),
-    reply: post && has("messages"),
+    attach: known && post,
+    reply: known && post,
     react,
     unreact: deleteOwn && !s.archived,
-    pin: has("messages") && mayPin(s) && !s.row.blocked,
-    report: has("reports") && !isPrivate(s.id),
-    removePreview: react && has("drop_preview"),
+    pin: known && mayPin(s) && !s.row.blocked,
+    report: grants.features.includes("reports") && !isPrivate(s.id),
+    removePreview: react,
     deleteOwn,
     deleteOthers: deleteOwn && mayDeleteOthers(s),
     slowed: isSlowed(s),
@@ -166,6 +162,6 @@ export function permissionsOf(grants: Grants, s: Standing & { id: string }): Per
     removeWriters: member && mayRemove(s, "writer"),
     removeAdmins: member && mayRemove(s, "admin"),
     leave: member && !s.direct && tokenAllows(grants, "manage"),
-    mute: member && has("feed") && tokenAllows(grants, "read"),
+    mute: known && member && tokenAllows(grants, "read"),
   };
 }

@@ -11,7 +11,7 @@ export function commandOf(message: Entry): { bot: string; name: string; text: st
   return message.type === "message" && !replaced && mentions?.includes(bot) ? { bot, name, text: text.trim() } : undefined;
 }
 
-/** Replaces the commands that clients suggest for the caller, who must be a bot. Requires the server feature `bots`. */
+/** Replaces the commands that clients suggest for the caller, who must be a bot. */
 export async function setCommands(caller: Pick<Session, "http">, commands: Command[]): Promise<void> {
   await caller.http("PUT", "/v1/profile/commands", { commands });
 }

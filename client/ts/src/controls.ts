@@ -48,5 +48,5 @@ export function pollOf(message: Entry, note?: Note): Poll | undefined {
 export const clickButton = (client: Client, conv: string, seq: number, { label, value }: Button): Promise<Ack> =>
   client.send({ conv, target: seq, only: "thread", text: label, click: value });
 
-/** Permanently ends the voting in a poll. Its author may, and with the server feature `poll_moderation` an admin. Requires the server feature `polls`. */
+/** Permanently ends the voting in a poll. Its author and the admins may. */
 export const closePoll = (client: Client, conv: string, seq: number): Promise<Ack> => client.request({ type: "close_poll", conv, id: newID(), target: seq });

@@ -25,8 +25,7 @@ const uploadPath = (conv: string): string => `/v1/files/${encodeURIComponent(con
 const picturePath = (conv?: string): string => (conv ? `/v1/conversations/${encodeURIComponent(conv)}/picture` : "/v1/profile/picture");
 
 /**
- * Uploads and downloads attachments over HTTP. It does not need a `Client`, and requires the server feature `files`. See
- * docs/guides/attachments.md.
+ * Uploads and downloads attachments over HTTP. It does not need a `Client`. See docs/guides/attachments.md.
  *
  * @example
  * ```ts

@@ -1,12 +1,10 @@
 /**
- * Slack-compatible incoming webhooks. Only admins of a conversation can manage them. All functions require the server feature
- * `incoming_webhooks`, and reject without it.
+ * Slack-compatible incoming webhooks. Only admins of a conversation can manage them.
  */
 import type { Client } from "./client.js";
 import { ChatError } from "./errors.js";
 import type { HttpRequest } from "./http.js";
 import { newID } from "./ids.js";
-import { callRoute } from "./routes.js";
 
 /** A URL through which tools that support Slack post to a conversation. */
 export interface IncomingWebhook {
@@ -25,7 +23,7 @@ export interface IncomingWebhook {
 }
 
 const call = <T>(client: Client, method: string, conv: string, path = "", request?: HttpRequest): Promise<T> =>
-  callRoute(client, "incoming_webhooks", method, `/v1/conversations/${encodeURIComponent(conv)}/incoming${path}`, request);
+  client.http(method, `/v1/conversations/${encodeURIComponent(conv)}/incoming${path}`, undefined, request);
 
 /**
  * Creates an incoming webhook. Its URL is the server's public address followed by `path`, which is secret and cannot be retrieved again.
@@ -53,7 +51,7 @@ export async function revokeIncomingWebhook(client: Client, conv: string, id: st
 
 /**
  * Puts the user in the place of a webhook's creator. If the webhook has stopped with its creator's access, its URL works again, also for
- * the creator. Requires the server feature `webhook_takeover`.
+ * the creator.
  */
 export async function takeOverIncomingWebhook(client: Client, conv: string, id: string): Promise<void> {
   await call(client, "POST", conv, `${pathOf(id)}/takeover`, { key: newID() });

@@ -92,11 +92,6 @@ export function mayMentionEveryone(
   return role === "owner" || role === "admin" || (role === "writer" && (everyone ? everyone === "members" : kind === "group" && member_count <= 50));
 }
 
-/** @deprecated Use {@link mayMentionEveryone}, which also considers the conversation's `everyone` permission. */
-export function mayAddressEveryone({ kind, role, member_count = 0 }: { kind?: string; role?: string; member_count?: number }): boolean {
-  return mayMentionEveryone({ kind, role, member_count });
-}
-
 /** Returns the user that the text after an at sign refers to, and the length of the match. */
 function resolve(rest: string, people: Person[]): [user: string, length: number] {
   const id = bareID.exec(rest.slice(0, idMax + 2))?.[0] ?? "";

@@ -2,7 +2,6 @@
 import type { Client } from "./client.js";
 import { newID } from "./ids.js";
 import type { Ack, Attachment, Button, Entry } from "./protocol.js";
-import { callRoute } from "./routes.js";
 
 /** A user's complaint about a message, with a copy of that message. See {@link reportOf}. */
 export interface Report {
@@ -47,15 +46,15 @@ const pathOf = (conv: string) => `/v1/conversations/${encodeURIComponent(conv)}`
  * Requires the server feature `reports`.
  */
 export async function reportMessage(client: Client, conv: string, seq: number, reason = ""): Promise<void> {
-  await callRoute(client, "reports", "POST", `${pathOf(conv)}/messages/${seq}/report`, { key: newID(), body: { reason } });
+  await client.http("POST", `${pathOf(conv)}/messages/${seq}/report`, { reason }, { key: newID() });
 }
 
 /**
  * Deletes all messages and reactions that a user has written in a conversation so far. The deletions follow in the background. The caller
- * must be an admin of the conversation or have the application role. Requires the server feature `erase_all`.
+ * must be an admin of the conversation or have the application role.
  */
 export function deleteAllMessages(client: Client, conv: string, user: string): Promise<Ack> {
-  return callRoute(client, "erase_all", "POST", `${pathOf(conv)}/erase`, { key: newID(), body: { user } });
+  return client.http("POST", `${pathOf(conv)}/erase`, { user }, { key: newID() });
 }
 
 /** Returns the report that an entry of the reports conversation stores, if any. The entry's sender is the reporter. */

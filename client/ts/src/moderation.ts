@@ -1,9 +1,8 @@
-/** Bans, timed restrictions and the list of invite links. All of these require the server feature `moderation`. */
+/** Bans, timed restrictions and the list of invite links. */
 import type { Client } from "./client.js";
 import type { HttpRequest } from "./http.js";
 import { newID } from "./ids.js";
 import type { Ack } from "./protocol.js";
-import { callRoute } from "./routes.js";
 
 /** A ban or a timed restriction of one user in a group conversation or channel. */
 export interface Restriction {
@@ -45,7 +44,7 @@ interface RestrictionPage {
 const escape = encodeURIComponent;
 
 const call = <T>(client: Client, method: string, conv: string, path: string, request?: HttpRequest): Promise<T> =>
-  callRoute(client, "moderation", method, `/v1/conversations/${escape(conv)}/${path}`, request);
+  client.http(method, `/v1/conversations/${escape(conv)}/${path}`, undefined, request);
 
 /**
  * Removes a user from a group conversation or channel, and prevents the user from reading or joining it until the ban is lifted. The user

@@ -7,8 +7,6 @@ interface Target {
   endpoint?: string;
   retract?: boolean;
   locale?: string;
-  /** The server's languages. Omitted if the server does not accept a locale. */
-  locales?: string[];
 }
 
 const encode = (key: ArrayBuffer | null | undefined): string =>
@@ -34,7 +32,7 @@ export class Push {
     private readonly worker: ServiceWorkerRegistration,
     /**
      * With `retract`, the worker also receives a payload with `read` when a message that it has shown is read elsewhere.
-     * `locale` is the language of the text that the server writes, as a BCP 47 tag. Below feature level 4, that text is English.
+     * `locale` is the language of the text that the server writes, as a BCP 47 tag.
      */
     private readonly options: { retract?: boolean; locale?: string } = {},
   ) {}
@@ -69,7 +67,7 @@ export class Push {
   private async subscribe({ key, endpoint, ...stored }: Target): Promise<void> {
     if (!key) throw new ChatError("forbidden", "push notifications are disabled on this server");
     const { retract } = this.options;
-    const locale = (stored.locales && this.options.locale) || undefined; // older nodes reject unknown fields
+    const locale = this.options.locale || undefined;
     const manager = this.worker.pushManager;
     const old = await manager.getSubscription();
     // The server deletes an endpoint that the push service reports as expired, but the browser may keep

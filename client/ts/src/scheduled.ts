@@ -1,10 +1,9 @@
-/** Scheduled messages and reminders. All functions require the server feature `scheduled`, and reject without it. */
+/** Scheduled messages and reminders. */
 import type { Client } from "./client.js";
 import { ChatError, errorOf, type Code } from "./errors.js";
 import type { HttpRequest } from "./http.js";
 import { newID } from "./ids.js";
 import { isPrivate } from "./message.js";
-import { callRoute } from "./routes.js";
 
 /** What happens when a scheduled item is due. */
 export interface ScheduledContent {
@@ -52,7 +51,7 @@ export interface Scheduled extends ScheduledContent {
 const retryAfter = 5000;
 
 const call = <T>(client: Client, method: string, path: string, request?: HttpRequest): Promise<T> =>
-  callRoute(client, "scheduled", method, `/v1/scheduled${path}`, request);
+  client.http(method, `/v1/scheduled${path}`, undefined, request);
 
 function pathOf(id: string): string {
   if (!/^[\da-f-]{36}$/i.test(id)) throw new ChatError("invalid", "the ID of a scheduled message or reminder must be a UUID");
@@ -100,7 +99,7 @@ export async function listScheduled(client: Client): Promise<Scheduled[]> {
 
 /**
  * Calls `listener` with the result of {@link listScheduled} once the client is online, and whenever it may have changed, such as when a
- * reminder is due or a message has failed. It waits while the server lacks the feature. Returns the function that ends the watch.
+ * reminder is due or a message has failed. Returns the function that ends the watch.
  */
 export function watchScheduled(client: Client, listener: (items: Scheduled[]) => void): () => void {
   let following = false;
@@ -125,7 +124,7 @@ export function watchScheduled(client: Client, listener: (items: Scheduled[]) =>
 
   async function refresh(): Promise<void> {
     stale = true;
-    if (reading || ended || client.state.phase !== "online" || !client.welcome?.features?.includes("scheduled")) return;
+    if (reading || ended || client.state.phase !== "online") return;
     clearTimeout(timer);
     stale = false;
     reading = true;

@@ -5,8 +5,7 @@ import { parseInline } from "./markdown.js";
 import type { Ack, LinkPreview, Reactors } from "./protocol.js";
 
 /**
- * Lists the users who reacted to a message, optionally only with the emoji `text`. Requires the server feature
- * `reactions`.
+ * Lists the users who reacted to a message, optionally only with the emoji `text`.
  */
 export function whoReacted(client: Client, conv: string, target: number, options: { text?: string; limit?: number; before?: string } = {}): Promise<Reactors> {
   return client.request({ type: "reactions", conv, target, ...options });
@@ -20,7 +19,7 @@ export function previewLink(client: Client, url: string): Promise<LinkPreview> {
   return client.request({ type: "preview", url });
 }
 
-/** Removes the link preview from one of the user's messages. Requires the server feature `drop_preview`. */
+/** Removes the link preview from one of the user's messages. */
 export function dropPreview(client: Client, conv: string, target: number): Promise<Ack> {
   return client.request({ type: "drop_preview", conv, id: newID(), target });
 }

@@ -1,4 +1,4 @@
-// Streamed messages. These functions require the server feature `streaming`. They are functions instead of methods so that
+// Streamed messages. They are functions instead of methods so that
 // bundlers can omit them.
 import type { Client } from "./client.js";
 import { ChatError } from "./errors.js";

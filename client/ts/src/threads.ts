@@ -1,4 +1,4 @@
-// Followed threads. All functions require the server feature `notify`. They are functions instead of methods so
+// Followed threads. They are functions instead of methods so
 // that bundlers can omit them.
 import type { Client } from "./client.js";
 import { isPrivate } from "./message.js";
@@ -47,7 +47,7 @@ export interface ThreadPage {
   partial?: boolean;
 }
 
-/** Lists the threads that the user follows in all conversations. Requires the server feature `threads`. */
+/** Lists the threads that the user follows in all conversations. */
 export async function followedThreads(session: Pick<Session, "http">, { page, limit }: { page?: string; limit?: number } = {}): Promise<ThreadPage> {
   const query = new URLSearchParams({ ...(page && { page }), ...(limit && { limit: String(limit) }) });
   const result = await session.http<ThreadPage>("GET", `/v1/threads?${query}`);

@@ -104,14 +104,11 @@ test("webhook signatures are verified", async () => {
   await assert.rejects(verifyWebhook(body, signed(now), undefined), { code: "invalid" });
 });
 
-test("a large channel can be created, paged and limited", async (t) => {
+test("a large channel can be created, paged and limited", async () => {
   const { conversations } = backend;
   const { conv } = await conversations.create({ kind: "channel", members_max: 100_000, members: ["m1", "m2"].map((user) => ({ user, role: "writer" })) });
   const { next } = await conversations.members(conv, { limit: 1 });
   assert.deepEqual((await conversations.members(conv, { page: next })).members.map(({ user }) => user), ["m2"]);
   await conversations.update(conv, { members_max: 20_000 });
-  const { members_max, ...olderInfo } = await conversations.get(conv);
-  assert.equal(members_max, 20_000);
-  t.mock.method(conversations, "get", async () => olderInfo);
-  await assert.rejects(conversations.update(conv, { title: "Changed", members_max: 30_000 }), { reason: "upgrade_required" });
+  assert.equal((await conversations.get(conv)).members_max, 20_000);
 });

@@ -17,19 +17,6 @@ test("a user finds, previews and joins a public channel", async (t) => {
   assert.deepEqual((await findChannels(session, conv)).channels, []);
 });
 
-test("a setting that the server has not announced is rejected instead of being ignored", async (t) => {
-  const [conv, ann] = [fresh("older"), client(t, "ann")];
-  await ann.create({ conv, kind: "channel" });
-  const welcome = await ann.ready();
-  welcome.features = welcome.features.filter((feature) => feature !== "permissions" && feature !== "channels");
-  for (const changes of [{ post: "admins" }, { invite: "members" }, { everyone: "members" }, { listed: false }, { policy: "all" }]) {
-    await assert.rejects(ann.alter(conv, { title: "Changed", ...changes }), { code: "invalid", message: /feature level 4/ });
-  }
-  await assert.rejects(ann.create({ kind: "group", post: "admins" }), { code: "invalid" });
-  await ann.create({ kind: "group", policy: "all" });
-  assert.equal((await ann.info(conv)).head, 1);
-});
-
 test("a member limit can be raised, and a cursor survives a departure", async (t) => {
   const user = fresh("host");
   const session = await Session.register(urls[0], { user, password: "correct horse" });
@@ -49,16 +36,6 @@ test("a member limit can be raised, and a cursor survives a departure", async (t
   assert.equal(second.next, undefined);
 });
 
-test("without large_channels, a member limit can be set only at creation and up to 10,000", async (t) => {
-  const ann = client(t, "ann");
-  const welcome = await ann.ready();
-  welcome.features = welcome.features.filter((feature) => feature !== "large_channels");
-  const { conv } = await ann.create({ kind: "channel", members_max: 10_000 });
-  const refusal = { reason: "upgrade_required", message: /feature level 5/ };
-  await assert.rejects(ann.create({ kind: "channel", members_max: 10_001 }), refusal);
-  await assert.rejects(ann.alter(conv, { title: "Changed", members_max: 5 }), refusal);
-});
-
 test("an archived channel is read-only, and is listed on request", async (t) => {
   const [conv, user] = [fresh("old"), fresh("keeper")];
   const session = await Session.register(urls[0], { user, password: "correct horse" });
@@ -70,6 +47,4 @@ test("an archived channel is read-only, and is listed on request", async (t) => 
   assert.deepEqual([hidden, channel_archived, archived], [true, true, undefined]);
   assert.deepEqual((await findChannels(session, conv)).channels, []);
   assert.equal((await findChannels(session, conv, { archived: true })).channels[0].archived, true);
-  keeper.welcome.features = keeper.welcome.features.filter((feature) => feature !== "archived_channels");
-  await assert.rejects(keeper.alter(conv, { archived: false }), { reason: "upgrade_required" });
 });

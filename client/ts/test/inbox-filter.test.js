@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { WebSocket } from "ws";
 import { Feed, inboxOf, timelineOf } from "../dist/index.js";
-import { joinedAfter, receiptsAfter } from "../dist/state/delivery.js";
+import { joinedAfter } from "../dist/state/delivery.js";
 import { matches } from "../dist/state/inbox-filter.js";
 import { client, control, fresh } from "./nodes.js";
 import { offline, shows, started, textsOf, WatchedStorage } from "./stores.js";
@@ -14,15 +14,14 @@ const titlesOf = ({ rows }) => rows.map(({ title }) => title).sort().join("");
 const lists = (t, chat, filter, titles) => shows(t, inboxOf(chat, filter), (state) => state.status === "live" && titlesOf(state) === titles);
 
 /** An agent with the open ticket a, and the closed tickets b and c. `received` collects the titles of the rows that arrive through `Socket`. */
-async function desk(t, rewrite = (text) => text) {
+async function desk(t) {
   const [owner, user, received] = [client(t, fresh("owner")), fresh("agent"), new Set()];
   const create = async (title, status) => (await owner.create({ kind: "group", title, data: { status }, members: [{ user, role: "writer" }] })).conv;
   const [a, b, c] = await Promise.all([create("a", "open"), create("b", "closed"), create("c", "closed")]);
   class Socket extends WebSocket {
     emit(event, data, ...rest) {
-      if (event !== "message") return super.emit(event, data, ...rest);
-      for (const frame of [JSON.parse(data)].flat()) for (const { title } of frame.rows ?? []) received.add(title);
-      return super.emit(event, rewrite(String(data)), ...rest);
+      if (event === "message") for (const frame of [JSON.parse(data)].flat()) for (const { title } of frame.rows ?? []) received.add(title);
+      return super.emit(event, data, ...rest);
     }
   }
   return { owner, user, a, b, c, received, Socket, set: (conv, status) => owner.alter(conv, { data: { status } }) };
@@ -90,14 +89,14 @@ test("many conversations and successive filters stay within the connection's lim
   assert.deepEqual([...received], ["a"]);
 });
 
-test("the SDK filters the whole list if the server cannot, and rejects invalid filters", async (t) => {
-  const { user, b, set, received, Socket } = await desk(t, (text) => text.replace("feed_filters", "other"));
+test("the SDK filters the whole list if it follows it anyway, and rejects invalid filters", async (t) => {
+  const { user, b, set, received, Socket } = await desk(t);
   const chat = started(t, user, { WebSocket: Socket });
+  await shows(t, inboxOf(chat), ({ status }) => status === "live");
   await lists(t, chat, open, "a");
   await set(b, "open");
   await lists(t, chat, open, "ab");
   assert.ok(received.has("c"));
-  await assert.rejects(chat.feed({ filter: open }), /level 7/);
   const invalidData = [{ $ne: "open" }, [{ id: 1 }], "x".repeat(1024)].map((status) => ({ data: { status } }));
   for (const filter of [{ status: "open" }, { kind: "ticket" }, ...invalidData]) {
     assert.equal((await shows(t, inboxOf(chat, filter), ({ status }) => status === "failed")).error.code, "invalid");
@@ -127,10 +126,7 @@ test("a new member's receipt follows their reading, not their joining", async (t
   await shows(t, timelineOf(chat, conv), ({ receipts }) => receipts[0]?.read === seq);
 });
 
-test("programs are not readers, and neither are members who cannot see the message", () => {
-  const messages = ["!app", "!hook", "!import", "scheduled", "phone"].map((device, i) => ({ type: "message", seq: i + 2, sender: `u${i}`, device }));
-  assert.deepEqual([...receiptsAfter(new Map(), messages, { user: "ann", has: () => false }, 6).keys()], ["u4"]);
-  assert.equal(receiptsAfter(new Map(), messages, { user: "ann", has: () => true }, 6).size, 0, "the server sends these receipts");
+test("members who cannot see a message are not its readers", () => {
   const changes = [["member_added", "early"], ["member_removed", "back"], ["member_added", "back"], ["member_added", "late"]];
   changes.push(["member_added", "gone"], ["member_removed", "gone"]);
   const events = changes.map(([type, user], i) => ({ type, seq: 2 * i + 2, changes: [{ user }] }));

@@ -54,7 +54,7 @@ test("a restore fails waiting answers and forwards, and nothing else", async (t)
   await assert.rejects(forward, { code: "conflict" });
   await plain;
   await chat.send({ conv: "tea", text: "new answer", target: 1 });
-  assert.deepEqual(node.taken, [{ conv: "tea", text: "plain" }, { conv: "tea", text: "new answer", target: 1 }]);
+  assert.deepEqual(node.taken, [{ conv: "tea", text: "plain", keep_unread: true }, { conv: "tea", text: "new answer", target: 1, keep_unread: true }]);
 });
 
 /** A client that takes over what a closed one has left, when the node is well again. */

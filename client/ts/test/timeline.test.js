@@ -84,12 +84,9 @@ test("a stream grows, is left unfinished by a failing source, and can be resumed
   await assert.rejects(stream(ann, { conv }, ["late"], { signal: AbortSignal.abort() }), { code: "canceled" });
 });
 
-test("oversized data and a missing feature are errors", async (t) => {
+test("oversized data is an error", async (t) => {
   const { ann, conv } = await room(t);
   await assert.rejects(ann.send({ conv, text: "hi", data: { a: "x".repeat(4096) } }), { code: "too_large", message: /limit is 4096 bytes/ });
-  ann.welcome.features = ["messages"]; // as an older server announces them
-  await assert.rejects(ann.send({ conv, text: "hi", data: {} }), /feature level 4/);
-  await assert.rejects(stream(ann, { conv }, ["hi"]).then(({ seq }) => ann.editMessage(conv, seq, { text: "ho", more: true })), /feature level 4/);
 });
 
 test("a user has several reactions", async (t) => {

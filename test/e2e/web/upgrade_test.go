@@ -56,6 +56,21 @@ func startRelease(t *testing.T, old clustertest.Release, args ...string) (*clust
 	return c, n
 }
 
+// startCurrent starts the current version on a release's data, and finalizes the upgrade. Data from before the previous release is not
+// served until then.
+func startCurrent(t *testing.T, c *clustertest.Cluster, n *clustertest.Node) {
+	t.Helper()
+	n.Launch(t)
+	clustertest.Until(t, "the upgrade is finalized", func() error {
+		if out, errs, code := clustertest.Run(t, "upgrade", "--finalize", "--addr", n.URL(), "--token", c.AdminToken(t)); code != 0 {
+			return fmt.Errorf("exit status %d: %s%s", code, out, errs)
+		}
+		return nil
+	})
+	n.WaitReady(t)
+	c.WaitHealthy(t)
+}
+
 func upgradeWebClient(t *testing.T, old clustertest.Release) {
 	t.Helper()
 	c, node := startRelease(t, old)
@@ -96,7 +111,7 @@ func upgradeWebClient(t *testing.T, old clustertest.Release) {
 	ann.do("hasStored", stored)
 	page.visit("about:blank")
 
-	node.Start(t)
+	startCurrent(t, c, node)
 	ann.load(node.URL())
 	bob.load(node.URL())
 	for word, path := range paths {
@@ -139,7 +154,7 @@ func upgradeSDK(t *testing.T, old clustertest.Release) {
 	load("/old/")
 	call[bool](ann, "leaveUnsent")
 	node.Kill(t)
-	node.Start(t)
+	startCurrent(t, c, node)
 	load("/new/")
 	want := []string{"first rooibos", "unsent rooibos", "file: leaves", "last rooibos", "first oolong", "unsent oolong", "last oolong", "devices: 1"}
 	if got := call[[]string](ann, "readBack"); !slices.Equal(got, want) {
@@ -180,8 +195,7 @@ func upgradeScriptTag(t *testing.T, old clustertest.Release) {
 	run[any](page, "chatnode.reset()") // removes the released frame
 
 	node.Stop(t)
-	node.Start(t)
-	c.WaitHealthy(t)
+	startCurrent(t, c, node)
 	bob = page.openChat()
 	call[string](bob, "says", ".msg", "Are you there?")
 	call[string](bob, "holds", "A draft")

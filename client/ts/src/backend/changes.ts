@@ -46,12 +46,12 @@ export class Changes {
 
   /** Enables the change stream for the whole cluster. It requires an administrator, and has no effect if the stream is enabled. */
   async enable(): Promise<void> {
-    await this.api.request("POST", "/v1/admin/changes/enable", { idempotent: true }).catch(explainOldServer);
+    await this.api.request("POST", "/v1/admin/changes/enable", { idempotent: true });
   }
 
   /** Disables the change stream, which expires all cursors and stops all cluster webhooks. It requires an administrator. */
   async disable(): Promise<void> {
-    await this.api.request("POST", "/v1/admin/changes/disable", { idempotent: true }).catch(explainOldServer);
+    await this.api.request("POST", "/v1/admin/changes/disable", { idempotent: true });
   }
 
   /**
@@ -99,12 +99,6 @@ export class Changes {
 
   private poll({ cursor, types, slots, limit, wait = 0, signal }: ChangesOptions, idempotent: boolean): Promise<ChangePage> {
     const body = { cursor, types, slots, limit, wait: `${wait}ms` };
-    return this.api.request<ChangePage>("POST", "/v1/changes", { body, idempotent, timeout: wait + responseTime, signal }).catch(explainOldServer);
+    return this.api.request<ChangePage>("POST", "/v1/changes", { body, idempotent, timeout: wait + responseTime, signal });
   }
-}
-
-/** Rethrows an error, with advice if the server does not know a route of the change stream. */
-export function explainOldServer(cause: unknown): never {
-  if (!(cause instanceof ChatError) || cause.code !== "not_found") throw cause;
-  throw new ChatError("not_found", "the server has no change stream; update it, and run chatnode upgrade --finalize", 0, { cause });
 }

@@ -1,6 +1,6 @@
 import type { Requester } from "./request.js";
 
-/** Manages the channel directory. Use it as `backend.channels`. It requires feature level 4. */
+/** Manages the channel directory. Use it as `backend.channels`. */
 export class Channels {
   constructor(private readonly api: Requester) {}
 

@@ -1,4 +1,3 @@
-import { ChatError, errorOf } from "../errors.js";
 import { newID, randomHex } from "../ids.js";
 import type { CreateOptions } from "../options.js";
 import type { FoundMembers } from "../people.js";
@@ -16,7 +15,7 @@ export interface ListedConversation {
   msg_no: number;
   /** The time of the latest entry, in Unix milliseconds. */
   time: number;
-  /** The custom data. Requires feature level 8. */
+  /** The custom data. */
   data?: Data;
 }
 
@@ -39,12 +38,6 @@ export class Conversations {
 
   /** Changes the given settings. */
   async update(conv: string, settings: Settings): Promise<Ack> {
-    if (settings.members_max || settings.archived !== undefined) {
-      // A server that does not report the limit may ignore these fields and report success.
-      const { kind, members_max } = await this.get(conv);
-      const message = "changing members_max or archived requires feature level 5: see chatnode upgrade";
-      if (!members_max && kind !== "direct") throw errorOf({ code: "invalid", reason: "upgrade_required", message });
-    }
     return this.api.request("PATCH", path`/v1/conversations/${conv}`, { body: settings, key: newID() });
   }
 
@@ -53,14 +46,13 @@ export class Conversations {
     return this.api.request("DELETE", path`/v1/conversations/${conv}`, { key: newID() });
   }
 
-  /** Yields every conversation of the cluster, in no particular order. `data` selects them as in an inbox filter, and requires feature level 8. */
+  /** Yields every conversation of the cluster, in no particular order. `data` selects them as in an inbox filter. */
   async *list(filter?: Pick<InboxFilter, "data">): AsyncGenerator<ListedConversation> {
-    type Page = { conversations: ListedConversation[]; page?: string; filtered?: boolean };
+    type Page = { conversations: ListedConversation[]; page?: string };
     const data = filter?.data && JSON.stringify(filter.data);
     let page: string | undefined;
     do {
       const found: Page = await this.api.request("GET", "/v1/admin/conversations", { query: { limit: 200, page, data }, asApp: true });
-      if (data && !found.filtered) throw new ChatError("invalid", "the server cannot filter all conversations; upgrade it to feature level 8");
       yield* found.conversations;
       page = found.page;
     } while (page);
@@ -73,7 +65,7 @@ export class Conversations {
 
   /**
    * Adds up to 100 members, changes their roles, or removes them with the role `none`. All changes must be of the same kind.
-   * With `unread`, added members start with the history unread, and are notified of it (feature level 9).
+   * With `unread`, added members start with the history unread, and are notified of it.
    */
   async changeMembers(conv: string, changes: Change[], options: { unread?: boolean } = {}): Promise<Ack> {
     return this.api.request("POST", path`/v1/conversations/${conv}/members`, { body: { changes, unread: options.unread }, key: newID() });

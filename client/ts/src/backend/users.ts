@@ -1,4 +1,3 @@
-import { ChatError } from "../errors.js";
 import type { Profile } from "../people.js";
 import type { Data, FeedFilter, FeedPage } from "../protocol.js";
 import { path, type Requester } from "./request.js";
@@ -67,14 +66,12 @@ export class Users {
     return found.find((one) => one.user === user);
   }
 
-  /** Yields the matching users in the order of their IDs, after the user whose ID equals the text. It requires feature level 4. */
+  /** Yields the matching users in the order of their IDs, after the user whose ID equals the text. */
   async *list({ text, filter }: UserSearch = {}): AsyncGenerator<User> {
     let page: string | undefined;
     do {
       const query = { q: text, filter, limit: 200, page };
-      const found: { users: User[]; next?: string; total?: number } = await this.api.request("GET", users, { query });
-      // An older node ignores the parameters.
-      if (found.total === undefined) throw new ChatError("invalid", "the server cannot search users: upgrade it, and run chatnode upgrade --finalize");
+      const found: { users: User[]; next?: string } = await this.api.request("GET", users, { query });
       yield* found.users;
       page = found.next;
     } while (page);
@@ -97,7 +94,7 @@ export class Users {
 
   /**
    * Sends a single-use invitation to register, which is valid for `ttl` seconds: three days by default, and at most 30.
-   * `locale` is the language of the email. It requires email settings and feature level 5.
+   * `locale` is the language of the email. It requires email settings.
    */
   async inviteByEmail(to: string, { locale, ttl = 3 * 86400 }: { locale?: string; ttl?: number } = {}): Promise<void> {
     await this.api.request("POST", "/v1/admin/invitations/email", { body: { to, locale, ttl_seconds: ttl } });
@@ -118,7 +115,7 @@ export class Users {
     await this.api.request("POST", `${users}/reset`, { body: { user, password }, idempotent: true });
   }
 
-  /** Removes a user's second factors and recovery codes, and signs the user out everywhere. It requires feature level 7. */
+  /** Removes a user's second factors and recovery codes, and signs the user out everywhere. */
   async resetTwoFactor(user: string): Promise<void> {
     await this.api.request("POST", `${users}/two-factor/reset`, { body: { user }, idempotent: true });
   }
@@ -133,7 +130,7 @@ export class Users {
     await this.api.request("POST", `${users}/disable`, { body: { user, disabled: false }, idempotent: true, asApp: true });
   }
 
-  /** Converts a user, who need not have connected yet, to a guest or back to a member. It requires feature level 6. */
+  /** Converts a user, who need not have connected yet, to a guest or back to a member. */
   async setGuest(user: string, guest: boolean): Promise<void> {
     await this.api.request("POST", `${users}/guest`, { body: { user, guest }, idempotent: true, asApp: true });
   }
@@ -155,7 +152,7 @@ export class Users {
 
   /**
    * Returns a page of a user's conversation list, with the unread counts, most recently active first. For the next page, pass `before` from the result.
-   * Requires the `secret` option. `filter` requires the server feature `feed_filters`, and can leave a page empty although more follow.
+   * Requires the `secret` option. `filter` can leave a page empty although more follow.
    */
   conversations(user: string, { before, limit, filter }: { before?: string; limit?: number; filter?: FeedFilter } = {}): Promise<FeedPage> {
     const query = { before, limit, ...filter, data: JSON.stringify(filter?.data), convs: filter?.convs?.join() };

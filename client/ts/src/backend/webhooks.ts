@@ -1,5 +1,5 @@
 import type { Entry } from "../protocol.js";
-import { explainOldServer, type ChangeType } from "./changes.js";
+import type { ChangeType } from "./changes.js";
 import { path, type Requester } from "./request.js";
 
 /** The settings of a cluster webhook. */
@@ -53,17 +53,17 @@ export class Webhooks {
    * only the given settings, and returns undefined. If the response with the secret was lost, call {@link rotateSecret}.
    */
   async put(name: string, settings: WebhookSettings): Promise<string | undefined> {
-    return (await this.api.request<{ secret?: string }>("PUT", path`/v1/admin/webhooks/${name}`, { body: settings }).catch(explainOldServer)).secret;
+    return (await this.api.request<{ secret?: string }>("PUT", path`/v1/admin/webhooks/${name}`, { body: settings })).secret;
   }
 
   /** Returns all webhooks, sorted by name. */
   async list(): Promise<Webhook[]> {
-    return (await this.api.request<{ webhooks: Webhook[] }>("GET", "/v1/admin/webhooks").catch(explainOldServer)).webhooks;
+    return (await this.api.request<{ webhooks: Webhook[] }>("GET", "/v1/admin/webhooks")).webhooks;
   }
 
   /** Deletes a webhook. It succeeds if there is none. */
   async delete(name: string): Promise<void> {
-    await this.api.request("DELETE", path`/v1/admin/webhooks/${name}`, { idempotent: true }).catch(explainOldServer);
+    await this.api.request("DELETE", path`/v1/admin/webhooks/${name}`, { idempotent: true });
   }
 
   /** Returns a new secret for a webhook. For `overlap` milliseconds, a day by default, requests are also signed with the previous secret. */

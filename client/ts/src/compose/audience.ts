@@ -20,8 +20,6 @@ export interface Audience extends Membership {
   conv: string;
   /** The writer. */
   me: string;
-  /** Whether the server supports `@all` and `@here`. */
-  notifies: boolean;
   /** The user groups by handle. A member with the same ID takes precedence. */
   groups?: ReadonlyMap<string, UserGroup>;
   /** The writer is a guest, who can mention user groups but cannot list them. */
@@ -61,7 +59,7 @@ export function mentionsOf(text: string, audience: Audience): string[] {
 }
 
 /** Returns whether the writer may use `@all` and `@here`. */
-export const mayNotifyAll = ({ conv, notifies, info, row }: Audience): boolean => notifies && !pairOf(conv) && mayMentionEveryone({ ...info, ...row });
+export const mayNotifyAll = ({ conv, info, row }: Audience): boolean => !pairOf(conv) && mayMentionEveryone({ ...info, ...row });
 
 /** Returns the value of `Message.everyone` that a text asks for, whether or not the writer may use it. */
 export const everyoneOf = (text: string, audience: Audience): "all" | "here" | undefined => mentionedEveryone(text, mentionable(audience));

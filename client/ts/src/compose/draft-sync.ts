@@ -85,7 +85,7 @@ export class DraftSync {
   }
 
   get #active(): boolean {
-    return this.client.state.phase === "online" && !this.#drafts.forgotten && this.client.has("drafts");
+    return this.client.state.phase === "online" && !this.#drafts.forgotten;
   }
 
   #changed(draft: Draft): void {

@@ -50,7 +50,7 @@ export function watchGuests(client: Client, conv: string, report: (present: bool
     void (present ? cache?.set(key, true) : cache?.delete(key));
   });
   const ask = () => {
-    if (client.state.phase !== "online" || !client.has("guests") || client.known?.guest) return;
+    if (client.state.phase !== "online" || client.known?.guest) return;
     askedAt = Date.now();
     load().catch(({ retry }) => {
       clearTimeout(timer);

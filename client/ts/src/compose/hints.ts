@@ -33,7 +33,7 @@ export interface Writing {
 
 /** Returns a lookup of whether a user is a member, for conversations whose members the client does not all know. */
 export const membershipLookup = (client: Client, conv: string): Lookup<boolean> =>
-  new Lookup(typingPause, async (user) => !client.has("people") || (await findMembers(client, conv, user)).members.some((member) => member.user === user));
+  new Lookup(typingPause, async (user) => (await findMembers(client, conv, user)).members.some((member) => member.user === user));
 
 /** Returns whether a text may mention someone by display name, so that the members' names should be loaded before it is sent. */
 export const mayMentionByName = (text: string): boolean => /[@＠](?![a-z\d]+(?!\p{L}))\p{L}/u.test(text);
@@ -43,7 +43,7 @@ function reachOf({ edit, threadOnly, text: unsent }: Writing, audience: Audience
   const everyone = everyoneOf(text, audience);
   if (!everyone || pairOf(audience.conv)) return { kind: "mentionNoEffect", mention };
   if (edit) return everyone !== structureOf(edit.message).everyone && { kind: "mentionNoEffect", mention };
-  if (!mayNotifyAll(audience)) return audience.notifies && { kind: "mentionAdminsOnly", mention };
+  if (!mayNotifyAll(audience)) return !!(audience.info ?? audience.row?.role) && { kind: "mentionAdminsOnly", mention }; // once the role is known
   if (threadOnly) return { kind: "mentionInThread", mention };
   return !!unsent && (everyone === "all" ? { kind: "notifiesAll", count: sizeOf(audience) } : { kind: "notifiesOnline" });
 }

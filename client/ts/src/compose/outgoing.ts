@@ -55,7 +55,7 @@ export async function saveEdit(client: Client, draft: Draft, { text, mentions, p
     try {
       await client.ready();
       if (draft.edit !== edit) return;
-      await client.editMessage(draft.conv, edit.message.seq, { text, mentions, preview, ...(client.has("edit_content_type") && { content_type }) });
+      await client.editMessage(draft.conv, edit.message.seq, { text, mentions, preview, content_type });
       return update();
     } catch (error) {
       if ((error as ChatError).code !== "timeout") return update({ error: error as ChatError });

@@ -65,10 +65,6 @@ export class CustomEmoji {
     if (cached.length) this.#changed();
   }
 
-  get #available(): boolean {
-    return !!this.client.welcome?.features?.includes("custom_emoji");
-  }
-
   async #readAll(): Promise<Listed[]> {
     const all: Listed[] = [];
     try {
@@ -89,13 +85,13 @@ export class CustomEmoji {
     const { url, time = 0 } = this.#known.get(name) ?? {};
     if (Date.now() - time > lifetime) {
       this.#wanted.add(name);
-      if (this.#available) queueMicrotask(() => void this.#lookUp());
+      if (this.client.welcome) queueMicrotask(() => void this.#lookUp());
     }
     return url;
   }
 
   async #lookUp(): Promise<void> {
-    if (!this.#available) return;
+    if (!this.client.welcome) return;
     const names = [...this.#wanted];
     const stamp = (name: string, time: number) => this.#known.set(name, { ...this.#known.get(name), time });
     this.#wanted.clear();

@@ -6,8 +6,6 @@ import type { Button, NewPoll } from "../protocol.js";
 import { perClient } from "../state/store.js";
 import { requireConnection } from "./connected.js";
 
-export { hasPolls } from "./has-polls.js";
-
 export const pollOptionsMax = 10;
 export const pollOptionLengthMax = 200;
 const repeatAfter = 2000; // ms
@@ -38,7 +36,7 @@ export async function pressButton(client: Client, conv: string, seq: number, but
   recent.add(key);
   setTimeout(() => recent.delete(key), repeatAfter);
   const click = { conv, target: seq, text: button.label, click: button.value };
-  return client.send(inline && client.has("inline_clicks") ? { ...click, inline } : { ...click, only: "thread" }).then(() => true, () => false);
+  return client.send(inline ? { ...click, inline } : { ...click, only: "thread" }).then(() => true, () => false);
 }
 
 /** Votes for an option, or withdraws the user's vote for it. */
@@ -48,8 +46,7 @@ export async function toggleVote(client: Client, conv: string, seq: number, { re
 }
 
 /** Returns whether the user may close a poll. `moderates` says whether they may delete other users' messages. */
-export const mayClosePoll = (client: Client, author: string, moderates: boolean): boolean =>
-  author === client.user || (moderates && client.has("poll_moderation"));
+export const mayClosePoll = (client: Client, author: string, moderates: boolean): boolean => author === client.user || moderates;
 
 export const totalVotes = ({ options }: Poll): number => options.reduce((sum, { votes }) => sum + votes, 0);
 

@@ -52,7 +52,7 @@ async function readOrCreate(store: DeviceStore): Promise<string> {
 
 /**
  * Registers a device's push token, replacing its previous one. Call it whenever the app starts, a user signs in or the token changes. `caller`
- * is a client or a session. Options that the server or the kind of token does not support are omitted.
+ * is a client or a session. Options that the kind of token does not support are omitted.
  */
 export function registerPush(caller: Caller, device: string, { kind, token, locale, retract }: PushToken): Promise<void>; // as released
 export async function registerPush(caller: Caller, device: string, push: PushToken): Promise<void> {
@@ -60,12 +60,8 @@ export async function registerPush(caller: Caller, device: string, push: PushTok
   if (/^Expo(nent)?PushToken\[/.test(token)) {
     throw new ChatError("invalid", "an Expo push token cannot be registered: use the token from getDevicePushTokenAsync");
   }
-  const path = pathOf(device);
   const options = kind === "apns" ? { topic, sandbox } : { channel, data_only: dataOnly };
-  const mustAsk = locale || shared || Object.values(options).some((value) => value !== undefined); // older nodes reject unknown fields
-  const server = mustAsk ? await caller.http<{ locales?: string[]; app_options?: boolean; accepts_shared?: boolean }>("GET", path) : {};
-  const supported = { ...(server.app_options && options), ...(server.accepts_shared && { shared }) };
-  await caller.http("PUT", path, { kind, token, retract, locale: (server.locales && locale) || undefined, ...supported });
+  await caller.http("PUT", pathOf(device), { kind, token, retract, locale: locale || undefined, shared, ...options });
 }
 
 /** Stops a device's push notifications. `signOut` also tries this for the client's device, but does not report a failure. */

@@ -11,16 +11,15 @@ import { charactersLeft, composeText, saveEdit } from "../compose/outgoing.js";
 import { sendDraft, showsTyping } from "../compose/send.js";
 import { begunMention, type BegunMention } from "../compose/suggestions.js";
 import type { ChatError } from "../errors.js";
+import { isPrivate } from "../message.js";
 import type { LinkPreview } from "../protocol.js";
 import type { TimelineMessage } from "../state/snapshot.js";
 import { repliesOf } from "../timeline.js";
 import { isEditable } from "../messages/actions.js";
-import { hasPolls } from "../messages/has-polls.js";
 import { useChat } from "./provider.js";
 import { useFeature } from "./settings.js";
 import { useDraft } from "./use-draft.js";
 import { useGuests } from "./use-guests.js";
-import { useGrants } from "./use-grants.js";
 import { commandSuggestions, useAudience, useLookup, useMentionHints, useSuggestions, type Suggestion } from "./use-mentions.js";
 import { usePermissions } from "./use-permissions.js";
 import { useThread, type TimelineView } from "./use-timeline.js";
@@ -102,7 +101,6 @@ export function useComposer(conv: string, root = 0): ComposerView {
   const [mentions, previews, markdown] = [useFeature("mentions"), useFeature("linkPreviews"), useFeature("markdown")];
   const [typing, edits] = [useFeature("typing"), useFeature("edit")];
   const polls = useFeature("polls");
-  const { has } = useGrants();
   const [input, setInput] = useState<Input>();
   const { typed, caret, sent, error } = input?.draft === draft ? input : ({} as Partial<Input>);
   // Deleted links are remembered until the field is empty, so that undo works.
@@ -163,7 +161,7 @@ export function useComposer(conv: string, root = 0): ComposerView {
     charactersLeft: left,
     slowMs: (may.slowed && timeline.info?.slow_ms) || 0,
     canPost: may.post,
-    canPoll: polls && may.post && hasPolls(conv, has) && (timeline.info?.member_count ?? 0) > 2,
+    canPoll: polls && may.post && !isPrivate(conv) && (timeline.info?.member_count ?? 0) > 2,
     canSend: may.post && (left ?? 0) >= 0 && (!!text.trim() || (!edit && attachments.length > 0)),
   };
 }

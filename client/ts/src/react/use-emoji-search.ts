@@ -17,7 +17,7 @@ export function useEmojiSearch(conv: string, query: string): { sections: EmojiSe
   const favorites = useQuickReactions(conv, Infinity);
   const [names, setNames] = useState<EmojiNames | null>();
   const [custom, setCustom] = useState<Named[]>([]);
-  const withCustom = client.has("custom_emoji") && !isPrivate(conv);
+  const withCustom = !isPrivate(conv);
   useEffect(() => {
     // The English keywords appear first, and remain if the translated ones do not load.
     loadEmoji(client).then(setNames, () => setNames(null)).then(() => loadEmoji(client, locale)).then(setNames, () => {});

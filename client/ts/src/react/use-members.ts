@@ -8,7 +8,6 @@ import { debounce } from "../search/debounce.js";
 import { matcherOf } from "../search/people.js";
 import { peopleOf } from "../state/people.js";
 import { useChat, useConnection } from "./provider.js";
-import { useGrants } from "./use-grants.js";
 import { usePermissions } from "./use-permissions.js";
 import { useTimeline } from "./use-timeline.js";
 
@@ -34,11 +33,11 @@ export interface MembersView {
 
 /** Returns the members of a conversation who match a text. Without a connection, it searches those whom the device knows. */
 export function useMembers(conv: string, text = ""): MembersView {
-  const [chat, { info }, may, grants] = [useChat(), useTimeline(conv), usePermissions(conv), useGrants()];
+  const [chat, { info }, may] = [useChat(), useTimeline(conv), usePermissions(conv)];
   const [limit, setLimit] = useState(pageRows);
   const [answer, setAnswer] = useState<FoundMembers | null>(); // null after a failure
   const query = text.trim();
-  const remote = useConnection().phase === "online" && grants.has("people") && (!!query || (info?.member_count ?? 0) > pageRows);
+  const remote = useConnection().phase === "online" && (!!query || (info?.member_count ?? 0) > pageRows);
   useEffect(() => {
     if (!remote) return setAnswer(undefined);
     return debounce(query ? typingPause : 0, () => findMembers(chat, conv, query, { limit }).catch(() => null), setAnswer);

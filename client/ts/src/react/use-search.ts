@@ -87,7 +87,7 @@ export interface OfferedPerson {
 export function usePeopleSearch(text: string, without: readonly string[] = []): { people: OfferedPerson[]; waiting: boolean } {
   const [chat, format, known, grants] = [useChat(), useFormat(), useKnownPeople(true), useGrants()];
   const [answer, setAnswer] = useState({ text: "", found: [] as FoundPeople["people"] });
-  const wanted = grants.has("people") ? text.trim() : "";
+  const wanted = text.trim();
   useEffect(() => (wanted ? lookUpPeople(chat, wanted, undefined, (found) => setAnswer({ text: wanted, found })) : undefined), [chat, wanted]);
   const labels = useMemo(() => labelsFor([...known.values(), ...answer.found], format), [known, answer, format]);
   const directory: KnownPeople = {

@@ -21,7 +21,7 @@ export interface SearchScope {
   conv?: string;
   /** Searches these encrypted conversations on the device. */
   encrypted?: string[];
-  /** Adds the public channels that the user has not joined, if the server has the feature `search_public`. */
+  /** Adds the public channels that the user has not joined. */
   public?: boolean;
   /** The language of the user interface. */
   language?: string;
@@ -47,14 +47,14 @@ export async function searchMessages(client: Client, query: string, scope: Searc
     (await findPeople(client, typed)).people.map(({ user, name = "", address = "" }) => ({ id: user, names: [name, address] }));
   const { text, unknown, ambiguous } = await resolveNames(finished(query), {
     places: scope.places.filter(({ id }) => isPrivate(id) === local),
-    people: async (name) => [...scope.people(), ...(local || !client.has("people") ? [] : await remote(name).catch(() => []))],
+    people: async (name) => [...scope.people(), ...(local ? [] : await remote(name).catch(() => []))],
   });
   if (ambiguous) return { hits: [], ambiguous };
   const unjoined = conv || local ? undefined : await scope.unjoined?.(text);
   const options = { before, prefix: true, languages: languagesOf(text, scope.language) };
   const page = encrypted
     ? ((await client.sealed()) as Sealed).search(text, { convs: encrypted, ...options })
-    : client.search(text, { conv: conv || unjoined, ...options, ...(scope.public && client.has("search_public") && { public: true }) });
+    : client.search(text, { conv: conv || unjoined, ...options, ...(scope.public && { public: true }) });
   if (!unknown || unjoined) return page;
   try {
     return { ...(await page), unknown };

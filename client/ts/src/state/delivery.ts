@@ -1,5 +1,4 @@
 // How far messages have come: from the outbox into the log, and from there to their readers.
-import type { Client } from "../client.js";
 import { isImported, type Outgoing } from "../message.js";
 import type { Entry, FeedRow, Info, Receipt } from "../protocol.js";
 import { isMessage } from "./entries.js";
@@ -88,12 +87,8 @@ export function deliveryOf(seq: number, self: string, facts: DeliveryFacts): Del
 export const owesDelivery = (row: FeedRow): boolean =>
   (row.last?.seq ?? row.head) > Math.max(row.delivered, row.read) && row.role !== "none" && !row.deleted && sizeOf({ row }) <= receiptsMax;
 
-/** Returns the receipts after new entries. On a server without `keep_unread`, the author of a message has read up to it, and no receipt says so. */
-export function receiptsAfter(receipts: Receipts, entries: Entry[], client: Pick<Client, "user" | "has">, members: number): Receipts {
-  const impliesReceipt = (entry: Entry) => isMessage(entry) && entry.sender !== client.user && !entry.only && !isAutomatic(entry);
-  const written = members > receiptsMax || client.has("keep_unread") ? [] : entries.filter(impliesReceipt);
+/** Returns the receipts without those of the members whom new entries remove. */
+export function receiptsAfter(receipts: Receipts, entries: Entry[]): Receipts {
   const removed = entries.flatMap(({ type, changes = [] }) => (type === "member_removed" ? changes.map(({ user }) => user) : []));
-  if (!written.length && !removed.length) return receipts;
-  const next = withReceipts(receipts, written.map(({ sender, seq }) => ({ user: sender, read: seq })));
-  return new Map([...next].filter(([user]) => !removed.includes(user)));
+  return removed.length ? new Map([...receipts].filter(([user]) => !removed.includes(user))) : receipts;
 }

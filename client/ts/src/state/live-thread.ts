@@ -116,7 +116,6 @@ export class LiveThread extends LiveTimeline {
 
   /** `head` is the newest entry before the request. After a failure, the known state remains. */
   async #readState(head: number): Promise<void> {
-    if (!this.client.has("notify")) return;
     const state = await threadState(this.client, this.id, this.of).catch(() => undefined);
     // Without a position, nothing becomes read.
     if (!state) return void idleTimer(() => this.subscription && !this.reads.position && void this.#readState(this.log.high), retryAfter);

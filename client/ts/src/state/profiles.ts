@@ -22,8 +22,6 @@ export type KnownProfile = Omit<Profile, "user" | "unknown">;
 /** Where profiles come from and where they are kept. */
 export interface ProfileSource {
   caller: Caller;
-  /** Returns whether the server can return several profiles at once. */
-  batches(): boolean | undefined;
   storage?: Pick<Storage, "list" | "set" | "delete">;
   /** Called when a profile is added or replaced, or with undefined when it is dropped. */
   taken?(user: string, profile: KnownProfile | undefined): void;
@@ -159,7 +157,7 @@ export class Profiles extends Observable {
     if (this.#requests >= requestsMax || !this.#wanted.size) return;
     this.#requests++;
     await Promise.resolve(); // the rest of the page is rendered first, and adds the users that it needs
-    const users = [...this.#wanted].slice(0, this.#source.batches() ? usersPerRequest : 1);
+    const users = [...this.#wanted].slice(0, usersPerRequest);
     for (const user of users) this.#wanted.delete(user);
     await this.#ask(users);
     this.#requests--;

@@ -27,7 +27,7 @@ export class UserGroups extends Observable {
     const cache = caches.get(client);
     if (!this.#loading) onConnected(client, () => void this.refresh(0));
     this.#loading ??= Promise.resolve(cache?.get(key)).then((stored) => this.#take(stored as UserGroup[] | undefined));
-    if (client.state.phase !== "online" || !client.has("user_groups") || Date.now() - this.#askedAt < maxAge) return this.#loading;
+    if (client.state.phase !== "online" || Date.now() - this.#askedAt < maxAge) return this.#loading;
     this.#askedAt = Date.now();
     const load = async () => this.#take(await listUserGroups(client)) && cache?.set(key, [...this.all.values()]);
     return (this.#loading = this.#loading.then(load).catch(() => {}));

@@ -96,7 +96,7 @@ export function Viewer({ store, conv, item, file: first, go, onForward, onClose 
         onClick=${() => zoom(1 / zoomStep)} />
       <${IconButton} class="tool wide" icon="plus" label=${t("attachments.zoomIn")} hint="+" disabled=${film} onClick=${() => zoom(zoomStep)} />
       ${entry.seq && html`<${IconButton} icon="thread" label=${t("attachments.showInChat")} onClick=${locate} />`}
-      ${entry.seq && store.model.has("forward") && html`<${IconButton} icon="forward" label=${t("attachments.forward")} onClick=${forward} />`}
+      ${entry.seq && !store.model.embedded && html`<${IconButton} icon="forward" label=${t("attachments.forward")} onClick=${forward} />`}
       <${IconButton} icon=${icon("download")} label=${t("common.download")} onClick=${save} />
       <${IconButton} icon="close" label=${t("common.close")} hint="Esc" autofocus onClick=${close} /></div>
     <div class="scene" ref=${stage} ...${handlers(film)} onDblClick=${(event) => film || toggleZoom(pointOf(event))}>

@@ -30,9 +30,6 @@ const fieldByReason = {
   wrong_credentials: "password",
 };
 
-/** Nodes of earlier releases send no reason. In this form, these codes imply one. */
-const reasonByCode = { unauthenticated: "wrong_credentials", exists: "username_taken" };
-
 const minPasswordLength = 8;
 
 const isName = (text) => /^[a-z0-9][a-z0-9._-]{1,29}$/i.test(text);
@@ -58,9 +55,8 @@ function checkNew({ user, password }) {
 function describeFailure(error) {
   if (error.code === "rate_limited") return { text: t("auth.tooManyAttempts") };
   if (isSuspendedPassword(error)) return { suspended: true };
-  const known = error.reason || !reasonByCode[error.code] ? error : { code: error.code, reason: reasonByCode[error.code] };
-  const mayUseSSO = hasProviders && known.reason === "wrong_credentials"; // the server does not say who does
-  return { text: mayUseSSO ? t("auth.wrongCredentialsOrSSO") : errorText(known), field: fieldByReason[known.reason] };
+  const mayUseSSO = hasProviders && error.reason === "wrong_credentials"; // the server does not say who does
+  return { text: mayUseSSO ? t("auth.wrongCredentialsOrSSO") : errorText(error), field: fieldByReason[error.reason] };
 }
 
 /** onSession gets the session, and the link if that still has to be dealt with. */

@@ -33,8 +33,8 @@ export function BrowseDialog({ model, go, onClose }) {
     <label class="seek"><${Icon} name="search" s />
       <input type="search" placeholder=${t("channels.search")} aria-label=${t("channels.search")} maxlength=${queryMax} autofocus
         value=${text} onInput=${(event) => setText(event.target.value)} /></label>
-    ${model.has("archived_channels") && html`<div class="seg" role="group" aria-label=${t("list.filterLabel")}>
-      ${tab(false, t("channels.active"))}${tab(true, t("list.filterArchived"))}</div>`}
+    <div class="seg" role="group" aria-label=${t("list.filterLabel")}>
+      ${tab(false, t("channels.active"))}${tab(true, t("list.filterArchived"))}</div>
     <div class="scroll" aria-busy=${waiting}>
       <ul role="list">${channels.map((channel) => html`<${ChannelRow} key=${channel.conv} channel=${channel} onOpen=${open} onJoin=${joinAndOpen} />`)}</ul>
       <p class="soft" role="status">${!channels.length && !waiting && !error && empty}</p>

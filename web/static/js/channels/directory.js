@@ -53,9 +53,7 @@ export function useChannels(model, text, limit, archived = false) {
 
 /** Returns a search that finds nothing if the user cannot browse channels. @param {Model} model @returns {import("./namesake.js").Search} */
 export const directorySearch = (model) => async (text, options) =>
-  accountMay(model.client).browse && (!options.archived || model.has("archived_channels"))
-    ? findChannels(model.session, text, options)
-    : { channels: [] };
+  accountMay(model.client).browse ? findChannels(model.session, text, options) : { channels: [] };
 
 /** Joins a channel. It succeeds if the user is already a member. @param {Model} model @param {string} conv */
 export async function join(model, conv) {

@@ -9,7 +9,7 @@ const lockedHash = "M3 8h5.5M2 13h13M7 3.5 5 17.5M11.6 12l-.8 5.5M12 5.5h6v4h-6z
  * @param {import("../state/model.js").Model} model @param {import("../state/room.js").Room} room
  */
 export function visibilityOf(model, { row, info }) {
-  const inRow = row.open || (row.kind && row.role !== "none" && model.loaded && model.has("last_message"));
+  const inRow = row.open || (row.kind && row.role !== "none" && model.loaded && model.client.known);
   const { kind, open } = (inRow ? row : info) ?? {};
   if (kind === "channel") return open ? { name: "hash", label: t("details.publicChannel") } : { name: lockedHash, label: t("details.privateChannel") };
 }

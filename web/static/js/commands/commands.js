@@ -189,7 +189,7 @@ export const commands = {
   remind: {
     about: t("commands.remind"),
     usage: [t("commands.remindUsage")],
-    available: ({ model, room }) => model.has("scheduled") && !room.private,
+    available: ({ room }) => !room.private,
     run: remind,
   },
   invite: { about: t("conversation.addPeople"), usage: [t("commands.personUsage")], available: ({ room }) => room.info && mayInvite(room), run: invite },
@@ -209,7 +209,7 @@ export const commands = {
     about: t("commands.dm"),
     usage: [t("commands.personUsage"), t("commands.textUsage")],
     alias: "msg",
-    available: ({ model, room }) => model.has("people") && !room.private,
+    available: ({ room }) => !room.private,
     run: directMessage,
   },
   join: { about: t("commands.join"), usage: [t("commands.channelUsage")], available: ({ model }) => accountMay(model.client).browse, run: joinChannel },
@@ -222,7 +222,7 @@ export const commands = {
       go(searchAddress({ q: rest }));
     },
   },
-  status: { about: t("commands.status"), usage: [t("commands.textUsage")], available: ({ model }) => model.has("availability"), run: changeStatus },
+  status: { about: t("commands.status"), usage: [t("commands.textUsage")], run: changeStatus },
   away: { about: t("commands.away"), run: appears("idle", t("commands.nowAway")) },
   active: { about: t("commands.active"), run: appears("online", t("commands.nowActive")) },
   poll: {

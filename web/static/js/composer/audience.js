@@ -6,6 +6,6 @@ import { userGroupsOf } from "../../sdk/state/user-groups.js";
  * @returns {import("../../sdk/compose/audience.js").Audience}
  */
 export const audienceIn = (model, { id, info, row, log, asGuest }) => ({
-  conv: id, me: model.me, info, row, entries: log.entries, notifies: model.has("notify"), profile: (user) => model.people.profile(user),
-  groups: userGroupsOf(model.client).all, groupsHidden: asGuest && model.has("user_groups"),
+  conv: id, me: model.me, info, row, entries: log.entries, profile: (user) => model.people.profile(user),
+  groups: userGroupsOf(model.client).all, groupsHidden: asGuest,
 });

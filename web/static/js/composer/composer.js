@@ -16,7 +16,6 @@ import { audienceIn } from "./audience.js";
 import { useText } from "./textarea.js";
 
 const AttachedURLs = lazy(() => import("./attached-urls.js"), "AttachedURLs", "idle");
-const AttachURLDialog = lazy(() => import("./attach-url-dialog.js"), "AttachURLDialog");
 const Autocomplete = lazy(() => import("./autocomplete.js"), "Autocomplete", "idle");
 const CommandRunner = lazy(() => import("../commands/runner.js"), "CommandRunner", "idle");
 const DraftConflict = lazy(() => import("../drafts/conflict.js"), "DraftConflict", "idle");
@@ -29,7 +28,6 @@ const PollButton = lazy(() => import("./poll-dialog.js"), "PollButton", "idle");
 const ScheduleButton = lazy(() => import("../scheduled/buttons.js"), "ScheduleButton", "idle");
 const Stacking = lazy(() => import("./stacking.js"), "Stacking", "idle");
 
-const filesMax = 10; // of a message
 const touch = matchMedia("(pointer: coarse)");
 
 // The field in which a message is written or edited. It is never disabled, and keeps the focus. `onSend` gets each new message.
@@ -43,12 +41,10 @@ export function Composer({ model, room, log = room.log, draft, label, placeholde
   useChanges(draft, model.status);
   useText(box, text);
   const [emoji, setEmoji] = useState(false);
-  const [attaching, setAttaching] = useState(false);
   const link = useRef(); // that is to get a preview
   const files = edit ? [] : draft.files;
   const tray = !edit && model.files?.tray(room.id, draft.key);
   const uploading = tray && draft.uploads.length > 0;
-  const byAddress = room.lively && !room.private && !model.keepsFiles && !edit && files.length < filesMax;
   const left = charactersLeft(source) ?? null;
 
   useEffect(() => {
@@ -63,10 +59,6 @@ export function Composer({ model, room, log = room.log, draft, label, placeholde
     draft.write(written);
     draw({});
     if (value && !edit && !parseCommand(value)) room.tellTyping();
-  };
-  const attach = (file) => {
-    draft.attach([...draft.files.filter(({ url }) => url !== file.url), file]);
-    setTimeout(() => box.current?.focus()); // once the dialog has given the focus back
   };
   const sendable = (text.trim() || files.length > 0 || uploading) && (left ?? 0) >= 0;
   const compose = (written = source) => ({
@@ -99,7 +91,7 @@ export function Composer({ model, room, log = room.log, draft, label, placeholde
     <${Icon} name=${edit ? "check" : "send"} /></button>`;
   const editLast = () => {
     const last = log.newest?.entries.findLast((e) => isMessage(e) && e.sender === model.me && !isErased(e));
-    if (room.lively && last && isEditable(last)) draft.startEdit(last);
+    if (last && isEditable(last)) draft.startEdit(last);
   };
   const actions = { cancel: () => draft.cancel(), editLast, send };
   const onKeyDown = (event) => {
@@ -124,7 +116,6 @@ export function Composer({ model, room, log = room.log, draft, label, placeholde
     <div class="box">
       ${!touch.matches && html`<${IconButton} icon="smile" label=${t("emoji.title")} expanded=${emoji} onClick=${() => setEmoji(!emoji)} />`}
       ${tray && html`<${Attachments} part="UploadTray" store=${model.files} tray=${tray} box=${box} />`}
-      ${byAddress && html`<${IconButton} icon="clip" label=${t("composer.attachFile")} onClick=${() => setAttaching(true)} />`}
       <textarea ref=${box} rows="1" dir=${text ? "auto" : null} aria-label=${label}
         placeholder=${room.slow ? t("composer.slowMode", { duration: spanName(room.slow) }) : placeholder}
         onInput=${onInput} onKeyDown=${onKeyDown} enterkeyhint=${touch.matches ? "enter" : "send"}></textarea>
@@ -132,6 +123,5 @@ export function Composer({ model, room, log = room.log, draft, label, placeholde
       ${sendable ? !command && schedule : !edit && html`<${PollButton} model=${model} room=${room} onSend=${sendOther} />`}
       ${tray && !text && !sendable ? html`<${Attachments} part="Microphone" tray=${tray} onSend=${() => sendOther({ text: "", tray })}>${go}<//>` : go}
       ${emoji && html`<${Menu} label=${t("emoji.title")} verb="insert"
-        onEmoji=${(sign) => replaceText(box.current, sign)} onClose=${() => setEmoji(false)} />`}</div>
-    ${attaching && html`<${AttachURLDialog} onPick=${attach} onClose=${() => setAttaching(false)} />`}</div>`;
+        onEmoji=${(sign) => replaceText(box.current, sign)} onClose=${() => setEmoji(false)} />`}</div></div>`;
 }

@@ -1,5 +1,5 @@
 import { html, useState } from "../ui/view.js";
-import { hasPolls, optionFields, pollMessage, pollOptionLengthMax } from "../../sdk/messages/controls.js";
+import { optionFields, pollMessage, pollOptionLengthMax } from "../../sdk/messages/controls.js";
 import { t } from "../i18n/translate.js";
 import { FormDialog } from "../ui/dialog.js";
 import { Field } from "../ui/field.js";
@@ -8,7 +8,7 @@ import { IconButton } from "../ui/icon-button.js";
 /** @typedef {import("../commands/commands.js").Place & {onSend: (message: object) => void}} Props */
 
 /** @param {import("../commands/commands.js").Place} place */
-export const offersPolls = ({ model, room }) => hasPolls(room.id, (feature) => model.has(feature)) && !room.saved;
+export const offersPolls = ({ room }) => !room.private && !room.saved && !room.ticket; // the visitor of a ticket can still vote
 
 /** The composer's button for a new poll. Between two people, the command /poll is enough. @param {Props} props */
 export function PollButton(props) {

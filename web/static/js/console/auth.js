@@ -114,8 +114,7 @@ export async function savedAccess() {
 }
 
 export async function signIn(user, password) {
-  // During an upgrade an older node has no such route.
-  const pass = await askForPass({ user, password }).catch((error) => (error.code === "not_found" ? "" : Promise.reject(error)));
+  const pass = await askForPass({ user, password });
   if (pass) return useToken(pass);
   return enter(await withSecondStep(nodes, { user, password, device_name: "Console" }, (body) => Session.signIn(nodes, body, tabStorage)));
 }

@@ -56,7 +56,6 @@ export function Choice({ label, options, onChoose, children: _children, ...selec
 /** Returns a promise that never settles, so that a FormDialog does not close and its component can show a result instead. */
 export const staysOpen = () => new Promise(() => {});
 
-export const hasLevel4 = (status) => status.level >= 4;
 export const styled = (look, text) => html`<span class=${look}>${text}</span>`;
 
 /** A description list. Each row is a label and a value; falsy rows are skipped. @param {any[]} rows */

@@ -21,7 +21,6 @@ const groupList = (groups) => {
 };
 
 export const answers = (replica) => !["unreachable", "absent", "diverged"].includes(replica.role);
-const isSlow = (node) => node.slow || node.slow_disk; // release 0.7.0 reports only the second
 export const groupsOn = (node, { groups }) => groups.filter((g) => g.replicas.some((r) => r.node === node));
 const nodesIn = (group, role) => group.replicas.filter((r) => r.role === role).map((r) => r.node);
 const stoppedOf = (group) => [...nodesIn(group, "diverged"), ...nodesIn(group, "unreachable")];
@@ -61,11 +60,11 @@ export function verdict({ health, groups, nodes, reasons, survives, broken_links
   const thin = groups.filter((g) => !g.replicas.every(answers)).length;
   if (thin) return { ...degraded, text: [leaders, t("consoleHealth.underReplicated", { count: thin, total: groups.length })] };
   if (nodes.some((n) => n.disk_full)) return { ...degraded, text: [leaders, t("consoleHealth.someDiskFull")] };
-  if (survives?.misplaced_groups.length || links || nodes.some(isSlow)) return { ...degraded, text: [leaders] }; // a recommendation explains it
+  if (survives?.misplaced_groups.length || links || nodes.some(({ slow }) => slow)) return { ...degraded, text: [leaders] }; // a recommendation explains it
   return { ...degraded, text: [leaders], reason: reasons[0] };
 }
 
-/** Says which further failures the cluster would survive. Old nodes and clusters that are down do not report that. */
+/** Says which further failures the cluster would survive. A cluster that is down does not report that. */
 export function tolerance({ survives }) {
   if (!survives) return [];
   const { nodes, zones, critical_zones: critical } = survives;
@@ -203,7 +202,7 @@ function nodeAdvice(status, events, now) {
   const silent = down.length > alikeMax ? [silentNodes(down, status)] : down.map(({ node }) => silentNode(node, status, events, now));
   const full = alike(status.nodes.filter((n) => n.disk_full), ({ node }) =>
     ({ title: t("consoleHealth.diskFull", { node }), text: [t("consoleHealth.diskFullAdvice")], open: node }));
-  const slow = alike(status.nodes.filter(isSlow), ({ node, slow_disk: disk }) => disk
+  const slow = alike(status.nodes.filter((n) => n.slow), ({ node, slow_disk: disk }) => disk
     ? { title: t("consoleHealth.diskSlow", { node }), text: [t("consoleHealth.diskSlowAdvice")], open: node }
     : { title: t("consoleHealth.nodeSlow", { node }), text: [t("consoleHealth.nodeSlowAdvice")], open: node });
   const links = alike(status.broken_links ?? [], ({ from, to }) =>
@@ -212,7 +211,6 @@ function nodeAdvice(status, events, now) {
   return [...unusable, ...silent, ...full, ...slow, ...links].sort((a, b) => position(a) - position(b));
 }
 
-// A node of an older version says nothing of slots.
 function slotAdvice(slots) {
   const out = (slots?.hot ?? []).map(({ slot, group, rate, share }) => ({
     title: t("consoleHealth.hotSlot", { slot: String(slot), share: percent(share) }),

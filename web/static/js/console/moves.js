@@ -7,7 +7,7 @@ import { Field } from "../ui/field.js";
 import { action, Command, english, ltr, table } from "./components.js";
 import { abridged, percent, size } from "./format.js";
 
-const groupsMaxAt = (level) => (level >= 6 ? 1024 : 256);
+const groupsMax = 1024;
 
 export function progress({ balancing, paused, left }) {
   if (!left) return paused ? t("consoleHealth.movesPaused") : t("consoleMoves.finishing");
@@ -18,7 +18,6 @@ export function progress({ balancing, paused, left }) {
 export function AddGroups({ status, call, onClose }) {
   const [typed, setTyped] = useState("");
   const [have] = useState(status.groups.length - 1);
-  const groupsMax = groupsMaxAt(status.level);
   const n = Number(typed);
   const fits = Number.isInteger(n) && n >= 1 && have + n <= groupsMax;
   // Raft groups cannot be removed, so neither a retry nor a second operator may add them twice.

@@ -22,7 +22,6 @@ import { Workspace } from "./workspace.js";
 
 /** @typedef {import("./cluster.js").Cluster} Cluster */
 
-const filesLevel = 3;
 const menuIcon = "M3.5 5.5h13M3.5 10h13M3.5 14.5h13";
 
 /** @type {[heading: string, pages: Record<string, [icon: string, title: string, Page: Function]>][]} */
@@ -65,7 +64,7 @@ export const homeOf = ({ access, status }) => (access.session && access.may() &&
  * On a phone, a button opens the menu. The children are its footer.
  * @param {{cluster: Cluster, page: string, recommended: number, brand: unknown, children?: unknown}} props
  */
-export function Navigation({ cluster: { status, openReports }, page, recommended, brand, children }) {
+export function Navigation({ cluster: { openReports }, page, recommended, brand, children }) {
   const [open, setOpen] = useState(false);
   const close = (/** @type {any} */ { currentTarget }) => {
     if (open) currentTarget.querySelector(".menu-toggle").focus();
@@ -76,7 +75,6 @@ export function Navigation({ cluster: { status, openReports }, page, recommended
     reports: openReports && badge(openReports, t("moderation.openReports", { number: openReports })),
     overview: recommended > 0 && badge(count(recommended), t("consoleHealth.recommendationCount", { count: recommended })),
   };
-  const offered = (/** @type {any[]} */ [key]) => key !== "files" || status?.groups.some(({ level }) => level >= filesLevel);
   const link = (/** @type {any[]} */ [key, [icon, title]]) =>
     html`<li key=${key}><a href="/console/${key}" aria-current=${key === page ? "page" : null}><${Icon} name=${icon} />${title}${badges[key]}</a></li>`;
   return html`<nav class=${open && "open"} aria-label=${t("console.title")}
@@ -86,6 +84,6 @@ export function Navigation({ cluster: { status, openReports }, page, recommended
         <${Icon} name=${open ? "close" : menuIcon} />${t("console.menu")}</button></div>
     <ul><li><a href="/"><${Icon} name="back" />${t("console.backToChat")}</a></li></ul>
     ${sections.map(([heading, entries], i) => html`<div class="nav-section"><p id="section-${i}">${heading}</p>
-      <ul aria-labelledby="section-${i}">${Object.entries(entries).filter(offered).map(link)}</ul></div>`)}
+      <ul aria-labelledby="section-${i}">${Object.entries(entries).map(link)}</ul></div>`)}
     <div class="foot">${children}</div></nav>`;
 }

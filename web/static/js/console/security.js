@@ -11,9 +11,6 @@ import { Command, ErrorNote } from "./components.js";
 
 const policies = { off: t("consoleSecurity.optional"), admins: t("consoleSecurity.admins"), everyone: t("consoleSecurity.everyone") };
 
-/** Returns whether the cluster supports two-factor sign-in. @param {{level: number}} status */
-export const hasTwoFactor = (status) => status.level >= 7;
-
 /** Says how many users a policy would sign out. @param {{call: Cluster["call"], policy: string}} props */
 function Preview({ call, policy }) {
   const [text, setText] = useState(t("common.loading"));
@@ -25,7 +22,7 @@ function Preview({ call, policy }) {
 }
 
 /** @param {{cluster: Cluster}} props */
-function Policy({ cluster: { access, call, status } }) {
+function Policy({ cluster: { access, call } }) {
   const [{ policy, saved, failure }, setStored] = useState({});
   const [chosen, setChosen] = useState("");
   const { busy, error, run } = useRequest();
@@ -52,7 +49,7 @@ function Policy({ cluster: { access, call, status } }) {
   return html`<form class="card one factor-policy" onSubmit=${submit}><h2 id="policy">${t("twoFactor.title")}</h2>
     <fieldset class="choice" aria-labelledby="policy" disabled=${busy || !access.may()}>${Object.entries(policies).map(option)}</fieldset>
     <p class=${chosen && chosen !== "off" ? "factor-warning" : "soft"}>${t("consoleSecurity.effect")}</p>
-    ${chosen && chosen !== "off" && status.level >= 8 && html`<${Preview} key=${chosen} call=${call} policy=${chosen} />`}<${ErrorNote} text=${error} />
+    ${chosen && chosen !== "off" && html`<${Preview} key=${chosen} call=${call} policy=${chosen} />`}<${ErrorNote} text=${error} />
     <div class="factor-actions"><button class="btn main" disabled=${busy || !chosen}>${t("common.save")}</button>
       <span role="status">${saved && !chosen && t("settings.saved")}</span></div>
     <${Command}>workspace two-factor --require ${shown}</></form>`;
@@ -61,8 +58,6 @@ function Policy({ cluster: { access, call, status } }) {
 /** The console's Security page. @param {{cluster: Cluster}} props */
 export function Security({ cluster }) {
   const { session } = cluster.access;
-  const heading = html`<h1>${t("consoleSecurity.title")}</h1>`;
-  if (!hasTwoFactor(cluster.status)) return html`${heading}<p class="soft about">${t("error.upgradeRequired")}</p>`;
-  return html`${heading}<${Policy} cluster=${cluster} /><h2>${t("consoleSecurity.ownAccount")}</h2>
+  return html`<h1>${t("consoleSecurity.title")}</h1><${Policy} cluster=${cluster} /><h2>${t("consoleSecurity.ownAccount")}</h2>
     ${session ? html`<${OwnFactors} session=${session} />` : html`<p class="soft about">${t("consoleSecurity.needsAccount")}</p>`}`;
 }

@@ -12,18 +12,14 @@ import { withQuery } from "./paging.js";
  * @property {boolean} [exception] @property {boolean} [rejected]
  */
 
-/** @param {{level: number}} status */
-const hasLinking = (status) => status.level >= 8;
-
 /**
  * Reads the link of an account, which the pages of the list leave out. Both fields of the result are missing until the server has answered.
- * @param {Function} call @param {{level: number}} status @param {string} user
+ * @param {Function} call @param {string} user
  * @returns {{link?: Link, failure?: string}}
  */
-export function useLink(call, status, user) {
-  const [result, setResult] = useState(hasLinking(status) ? {} : { link: {} });
+export function useLink(call, user) {
+  const [result, setResult] = useState({});
   useEffect(() => {
-    if (!hasLinking(status)) return;
     call("GET", withQuery("users", { user })).then(
       ({ users }) => setResult({ link: users[0]?.sso_link ?? {} }),
       (cause) => setResult({ failure: errorText(cause) }),
@@ -89,20 +85,19 @@ export function LinkNotes({ user, link = {}, failure }) {
 /** Marks a row of the list whose approved link has not happened. @param {{awaits_sso?: boolean}} row */
 export const unlinkedTag = (row) => row.awaits_sso && html`<small class="soft detail">${t("consoleLink.unlinked")}</small>`;
 
-/** Like {@link unlinkedTag}, but with the reason, which costs a request. @param {{call: Function, status: {level: number}, user: string}} props */
-export function UnlinkedReason({ call, status, user }) {
-  const { link } = useLink(call, status, user);
+/** Like {@link unlinkedTag}, but with the reason, which costs a request. @param {{call: Function, user: string}} props */
+export function UnlinkedReason({ call, user }) {
+  const { link } = useLink(call, user);
   return html`<small class="detail ${link && obstacleOf(link) ? "badt" : "soft"}">${(link && stateOf(link)) || t("consoleLink.unlinked")}</small>`;
 }
 
 /**
  * What an administrator must know before they give a password to a user of single sign-on.
- * @param {{user: string, link: Link, status: {level: number}, exception: boolean, onToggle: (on: boolean) => void}} props
+ * @param {{user: string, link: Link, exception: boolean, onToggle: (on: boolean) => void}} props
  */
-export function ResetWarning({ user, link, status, exception, onToggle }) {
-  const followsProvider = status.level >= 9; // below that level, every such password is an exception
+export function ResetWarning({ user, link, exception, onToggle }) {
   return html`<p class="note warn">${t("consoleLink.needsNoPassword", { user })}</p>
-    ${followsProvider && html`<${Checkbox} label=${t("consoleLink.makeException")} checked=${exception} onToggle=${onToggle} />`}
+    <${Checkbox} label=${t("consoleLink.makeException")} checked=${exception} onToggle=${onToggle} />
     ${link.exception && !exception && html`<p>${t("consoleLink.endsException")}</p>`}
-    <p role="status">${followsProvider && !exception ? t("consoleLink.endsWithProvider") : t("consoleLink.outlastsProvider")}</p>`;
+    <p role="status">${exception ? t("consoleLink.outlastsProvider") : t("consoleLink.endsWithProvider")}</p>`;
 }

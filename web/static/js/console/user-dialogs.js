@@ -8,11 +8,10 @@ import { FormDialog, InfoDialog } from "../ui/dialog.js";
 import { Field } from "../ui/field.js";
 import { CreateKey } from "./api-keys.js";
 import { nodes } from "./auth.js";
-import { action, channelURL, Checkbox, Choice, Command, confirms, ErrorNote, facts, hasLevel4, ltr, Secret, sentences, staysOpen } from "./components.js";
+import { action, channelURL, Checkbox, Choice, Command, confirms, ErrorNote, facts, ltr, Secret, sentences, staysOpen } from "./components.js";
 import { dateOf } from "./format.js";
 import { GuestChannels } from "./guest-channels.js";
 import { permissionList } from "./permissions.js";
-import { hasTwoFactor } from "./security.js";
 import { Sessions } from "./sessions.js";
 import { SignInHistory } from "./sign-in-history.js";
 import { linkFacts, LinkNotes, ResetWarning, useLink } from "./sso-link.js";
@@ -39,19 +38,16 @@ export function statusOf(u) {
   return u.deleted ? t("consoleUsers.deleted") : u.disabled ? t("consoleUsers.disabled") : t("console.active");
 }
 
-/** @param {{level: number}} status */
-const hasGuests = (status) => status.level >= 6;
-
 const signOutWarning = html`<p class="note bad">${t("consoleUsers.ownAccountWarning")}</p>`;
 
-export function UserDetails({ account: u, call, status, own, onDone, may, ask, onClose }) {
+export function UserDetails({ account: u, call, own, onDone, may, ask, onClose }) {
   const step = (text, Dialog, look = "") => action(text, () => ask(Dialog, { ...u, own, onDone }), look);
   const [bot, full] = [u.kind === "bot", may()];
-  const { link, failure } = useLink(call, status, u.user);
+  const { link, failure } = useLink(call, u.user);
   const mayGetPassword = !u.sso || (!!link?.identity && !u.user.includes(":")); // an ID with a provider's prefix is no username
   const steps = !u.deleted && [
     (u.kind !== "token" || u.sso) && step(bot ? t("consoleKeys.listAction") : t("consoleUsers.sessionsAction"), Sessions),
-    full && status.level >= 8 && step(t("consoleHistory.action"), SignInHistory),
+    full && step(t("consoleHistory.action"), SignInHistory),
     full && bot && !u.disabled && step(t("consoleKeys.createAction"), CreateKey),
     full && u.kind === "account" && step(t("consoleUsers.resetAction"), ResetPassword),
     full && u.kind === "token" && mayGetPassword && step(t("consoleUsers.firstPasswordAction"), ResetPassword),
@@ -68,7 +64,7 @@ export function UserDetails({ account: u, call, status, own, onDone, may, ask, o
       full && u.guest && [t("consoleChannels.title"), html`<${GuestChannels} call=${call} user=${u.user} onOpen=${onClose} />`],
       [t("consoleUsers.signInMethod"), link?.identity && u.kind === "account" ? t("consoleLink.ssoAndPassword") : signInMethodOf(u)],
       ...(u.deleted ? [] : linkFacts(link)),
-      hasTwoFactor(status) && [t("twoFactor.title"), twoFactorOf(u)],
+      [t("twoFactor.title"), twoFactorOf(u)],
       [t("console.created"), u.created_ms ? dateOf(u.created_ms) : "–"],
       [t("console.status"), statusOf(u)],
     ])}
@@ -76,7 +72,7 @@ export function UserDetails({ account: u, call, status, own, onDone, may, ask, o
     <div class="steps">${steps}${full && u.deleted && !u.erasure && step(t("consoleUsers.eraseAction"), Delete, "bad")}</div></>`;
 }
 
-function ChangeRole({ status, call, user, admin, guest, roles: had = [], sso, own, onDone, onClose }) {
+function ChangeRole({ call, user, admin, guest, roles: had = [], sso, own, onDone, onClose }) {
   const initial = guest ? "guest" : admin ? "admin" : had.length ? "operator" : "user";
   const [role, setRole] = useState(initial);
   const [chosen, setChosen] = useState(had.length ? had : ["read"]);
@@ -98,7 +94,7 @@ function ChangeRole({ status, call, user, admin, guest, roles: had = [], sso, ow
     if (converts && !guest) await call("POST", "users/guest", { user, guest: true });
     onDone();
   };
-  const options = { ...(hasGuests(status) && !own && { guest: t("people.guest") }), ...accountRoles };
+  const options = { ...(!own && { guest: t("people.guest") }), ...accountRoles };
   return html`<${FormDialog} title=${t("consoleUsers.changeRoleTitle", { user })} button=${t("common.save")}
     disabled=${unchanged || (role === "operator" && !roles.length)} onClose=${onClose} run=${run}>
     <${Choice} id="role" label=${t("console.role")} options=${options} value=${role} onChoose=${setRole} />
@@ -134,14 +130,14 @@ function Disable({ call, user, disabled, own, onDone, onClose }) {
     <${Command}>user disable ${user}</></>`;
 }
 
-function Delete({ status, call, user, deleted, own, onDone, onClose }) {
+function Delete({ call, user, deleted, own, onDone, onClose }) {
   const [typed, setTyped] = useState("");
   const [erase, setErase] = useState(!!deleted);
   return html`<${FormDialog} title=${deleted ? t("consoleUsers.eraseTitle", { user }) : t("consoleUsers.deleteTitle", { user })}
     button=${deleted ? t("consoleUsers.erase") : t("consoleUsers.delete")}
     danger disabled=${!confirms(typed, user)} onClose=${onClose} run=${() => call("POST", "users/delete", { user, erase }).then(onDone)}>
     <p>${deleted ? t("consoleUsers.eraseEffect") : t("consoleUsers.deleteEffect")}</p>
-    ${!deleted && hasLevel4(status) && html`<${Checkbox} label=${t("consoleUsers.alsoErase")} checked=${erase} onToggle=${setErase} />`}
+    ${!deleted && html`<${Checkbox} label=${t("consoleUsers.alsoErase")} checked=${erase} onToggle=${setErase} />`}
     ${own && signOutWarning}
     <${Field} id="word" label=${t("console.typeToConfirm", { name: user })} dir="ltr" autocomplete="off" autocapitalize="none" spellcheck="false" autofocus
       value=${typed} onInput=${(event) => setTyped(event.target.value)} />
@@ -163,15 +159,15 @@ function CreateLink({ title, kind, create, disabled, children, onClose }) {
 }
 
 // It also gives a first password to a user who has none, such as an imported one.
-function ResetPassword({ call, status, user, kind, two_factor: twoFactor, onClose }) {
-  const { link, failure } = useLink(call, status, user); // without it, the dialog could leave out its warning
+function ResetPassword({ call, user, kind, two_factor: twoFactor, onClose }) {
+  const { link, failure } = useLink(call, user); // without it, the dialog could leave out its warning
   const [exception, setException] = useState(false);
   return html`<${CreateLink} title=${kind === "token" ? t("consoleUsers.firstPasswordTitle", { user }) : t("consoleUsers.resetTitle", { user })}
     kind="reset" disabled=${!link} onClose=${onClose}
     create=${async () => (await call("POST", "users/reset", { user, ticket: true, sso_exception: exception || undefined })).ticket}>
     <${ErrorNote} text=${failure} />
     ${link?.rejected && html`<p class="note bad">${sentences([t("consoleLink.rejected"), t("consoleLink.letsBackIn")])}</p>`}
-    ${link?.identity && html`<${ResetWarning} user=${user} link=${link} status=${status} exception=${exception} onToggle=${setException} />`}
+    ${link?.identity && html`<${ResetWarning} user=${user} link=${link} exception=${exception} onToggle=${setException} />`}
     <p>${kind === "token" ? t("consoleUsers.firstPasswordEffect", { user }) : t("consoleUsers.resetEffect", { user })}</p>
     ${server.email && kind !== "token" && html`<p>${t("consoleUsers.resetAddresses", { user })}</p>`}
     ${twoFactor && html`<p>${t("consoleSecurity.passwordResetNote")}</p>`}
@@ -187,13 +183,13 @@ const ResetTwoFactor = ({ call, user, sso, own, onDone, onClose }) =>
 
 const invitationDays = 3;
 
-export function Invite({ status, call, onClose }) {
+export function Invite({ call, onClose }) {
   const [guest, setGuest] = useState(false);
   const terms = { ttl_seconds: invitationDays * 86400, guest: guest || undefined };
   return html`<${CreateLink} title=${t("consoleUsers.inviteTitle")} kind="invite" onClose=${onClose}
     create=${async () => (await call("POST", "invitations", terms)).invitation}>
     <p>${t("consoleUsers.inviteEffect", { count: invitationDays })}</p>
-    <${AccountType} offered=${hasGuests(status)} guest=${guest} onChoose=${setGuest} />
+    <${AccountType} guest=${guest} onChoose=${setGuest} />
     ${server.email && html`<${InviteByEmail} send=${(to) => call("POST", "invitations/email", { ...to, ...terms })} />`}
     <${Command}>user invite${guest && " --guest"}</></>`;
 }

@@ -2,12 +2,11 @@ import { html, useState } from "../ui/view.js";
 import { hasProviders } from "../auth/sso.js";
 import { t } from "../i18n/translate.js";
 import { CreateKey } from "./api-keys.js";
-import { action, Card, Choice, ErrorNote, hasLevel4, ltr, named, SearchField, table } from "./components.js";
+import { action, Card, Choice, ErrorNote, ltr, named, SearchField, table } from "./components.js";
 import { dateOf } from "./format.js";
 import { channelLinks } from "./guest-channels.js";
 import { guestTag } from "./guest-tag.js";
 import { Pager, pageSize, usePages, withQuery } from "./paging.js";
-import { hasTwoFactor } from "./security.js";
 import { UnlinkedReason, unlinkedTag } from "./sso-link.js";
 import { Invite, roleOf, signInMethodOf, statusOf, twoFactorOf, UserDetails } from "./user-dialogs.js";
 
@@ -33,19 +32,11 @@ const managesColumn = [t("consoleUsers.manages"), (u) => channelLinks(u.manages)
 /** @type {[string, (row: {default_channels?: string[]}) => unknown, string]} */
 const defaultsColumn = [t("consoleUsers.inDefaultChannels"), (u) => channelLinks(u.default_channels), "lo wrap"];
 
-// Below feature level 4, the server can only return all users.
-async function searchLocally(call, text, cursor) {
-  const { users } = await call("GET", "users");
-  const found = users.filter((u) => u.user.toLowerCase().includes(text.toLowerCase())).sort((a, b) => (a.user < b.user ? -1 : 1));
-  const end = Number(cursor) + pageSize;
-  return { users: found.slice(Number(cursor), end), total: users.length, next: end < found.length ? String(end) : undefined };
-}
-
-export function Users({ cluster: { call, status, access }, ask }) {
+export function Users({ cluster: { call, access }, ask }) {
   const [text, setText] = useState("");
   const [filter, setFilter] = useState("all");
-  const [q, indexed, full] = [text.trim(), hasLevel4(status), access.may()];
-  const read = (page) => (indexed ? call("GET", withQuery("users", { q, filter, page, limit: pageSize })) : searchLocally(call, q, page));
+  const [q, full] = [text.trim(), access.may()];
+  const read = (page) => call("GET", withQuery("users", { q, filter, page, limit: pageSize }));
   const pages = usePages(read, `${filter} ${q}`);
   const { page, reload } = pages;
   const open = (account) => ask(UserDetails, { account, own: account.user === access.session?.user, onDone: reload });
@@ -54,14 +45,14 @@ export function Users({ cluster: { call, status, access }, ask }) {
       ? action(t("consoleUsers.manageAction"), () => open(u), "bare", t("consoleUsers.manageLabel", { user: u.user }))
       : action(t("consoleUsers.viewAction"), () => open(u), "bare", t("consoleUsers.viewLabel", { user: u.user }));
   const linkNote = (u) =>
-    filter === "unlinked" && u.awaits_sso ? html`<${UnlinkedReason} key=${u.user} call=${call} status=${status} user=${u.user} />` : unlinkedTag(u);
-  const offered = { ...filters, ...(hasProviders && status.level >= 9 && { unlinked: t("consoleLink.unlinked") }) };
+    filter === "unlinked" && u.awaits_sso ? html`<${UnlinkedReason} key=${u.user} call=${call} user=${u.user} />` : unlinkedTag(u);
+  const offered = { ...filters, ...(hasProviders && { unlinked: t("consoleLink.unlinked") }) };
   const list = table(page?.users ?? [], [
     [t("consoleUsers.user"), (u) => [named(u.name, u.user, guestTag(u.guest)), linkNote(u)], "wrap"],
-    ...(full && indexed ? [emailColumn] : []),
+    ...(full ? [emailColumn] : []),
     full && filter === "guests" ? managesColumn : [t("console.role"), roleOf, "lo"],
     full && filter === "guests" ? defaultsColumn : [t("consoleUsers.signInMethod"), signInMethodOf, "lo"],
-    ...(hasTwoFactor(status) ? [twoFactorColumn] : []),
+    twoFactorColumn,
     [t("console.created"), (u) => (u.created_ms ? dateOf(u.created_ms) : "–"), "lo"],
     [t("console.status"), statusOf],
     ["", openButton, "r acts"],
@@ -71,9 +62,9 @@ export function Users({ cluster: { call, status, access }, ask }) {
   return html`<header class="titled"><h1>${t("consoleUsers.title")}</h1><span class="grow"></span>
       ${full && [action(t("consoleKeys.createBotAction"), () => ask(CreateKey, { onDone: reload }), ""),
         action(t("consoleUsers.inviteAction"), () => ask(Invite), "")]}</header>
-    <div class="lookup"><${SearchField} placeholder=${indexed ? searchable : t("common.username")}
+    <div class="lookup"><${SearchField} placeholder=${searchable}
         aria-label=${t("consoleUsers.search")} maxlength="200" value=${text} onInput=${(event) => setText(event.target.value)} />
-      ${indexed && html`<${Choice} aria-label=${t("consoleUsers.filter")} options=${offered} value=${filter} onChoose=${setFilter} />`}
+      <${Choice} aria-label=${t("consoleUsers.filter")} options=${offered} value=${filter} onChoose=${setFilter} />
       ${page && html`<span class="soft">${t("consoleUsers.accountCount", { count: page.total })}</span>`}</div>
     <${ErrorNote} text=${pages.error} />
     ${page && html`<${Card}>${page.users.length ? list : html`<p class="soft" role="status">${none}</p>`}</>`}

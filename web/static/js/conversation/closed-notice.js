@@ -40,7 +40,7 @@ function useRestriction(model, room) {
   const [restriction, setRestriction] = useState(undefined);
   const until = room.info?.restricted_until;
   const removed = room.ended === "not_found" || room.ended === "banned" || room.row.role === "none";
-  const available = model.loaded && model.has("moderation") && !room.direct;
+  const available = model.loaded && !model.embedded && !room.direct;
   useEffect(() => {
     let current = true;
     const take = (found) => current && setRestriction(found);

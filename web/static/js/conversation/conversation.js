@@ -51,7 +51,7 @@ export function Conversation({ model, room, go, tell, place, at, onClose, Bar = 
     jump: (seq) => at.current.go(seq),
     openThread: (item) => go(`${address}/thread/${threadOf(item) || item.seq}`),
     leave: () => go("/"),
-    onDay: model.has("search") && (() => tell("date")),
+    onDay: !model.embedded && (() => tell("date")),
   });
   const panel = (name) => () => go(place.panel === name ? address : `${address}/${name}`);
   const elsewhere = (seq) => import("./open-reply.js").then(({ openReply }) => openReply(room, seq, place, go), () => false);
@@ -68,7 +68,7 @@ export function Conversation({ model, room, go, tell, place, at, onClose, Bar = 
     <${Activity} model=${model} room=${room} place=${place} at=${at} go=${go} opened=${opened} />
     ${room.private && !locked && html`<${Encryption} part="ConversationBanners" model=${model} room=${room} />`}
     <div class="now" role="status"><${StatusLine} model=${model} room=${room} /></div>
-    ${model.has("guests") && !room.asGuest && html`<${GuestNotice} model=${model} room=${room} />`}
+    ${!room.asGuest && html`<${GuestNotice} model=${model} room=${room} />`}
     ${room.direct && !room.private && model.people.unknown(room.other) && html`<${UnknownUserNotice} model=${model} room=${room} />`}
     ${children}
     ${!locked && !model.privacy?.statusOf(room)?.outside && html`<${Foot} model=${model} room=${room} opened=${opened} at=${at} onFailure=${setFailure} />`}

@@ -32,7 +32,7 @@ export function Header({ model, room, title, open, panel, onBack }) {
     </button>
     ${room.info?.topic && html`<${Topic} text=${room.info.topic} />`}
     ${model.has("calls") && html`<${CallButtons} model=${model} room=${room} />`}
-    ${model.has("search") && tool("search", "search", t("common.search"), { hint: `${keyName("Ctrl")} F`, "aria-pressed": null })}
+    ${tool("search", "search", t("common.search"), { hint: `${keyName("Ctrl")} F`, "aria-pressed": null })}
     ${room.info?.pinned?.length > 0 && tool("pins", "pin", t("conversation.pinnedMessages"))}
     ${verification === "broken" && html`<${HistoryAlert} pressed=${open === "history"} onClick=${panel("history")} />`}
     ${tool("info", "panel", t("conversation.details"), { class: "tool wide" })}

@@ -13,29 +13,25 @@ const Select = ({ id, label, value, options, hint, onPick }) => html`<div class=
 
 /**
  * `changes` holds the fields of the `alter` request that the user has chosen so far, and `onChange` adds to them.
- * @param {{model: import("../state/model.js").Model, room: import("../state/room.js").Room, changes: Record<string, any>,
- *   onChange: (changes: Record<string, any>) => void}} props
+ * @param {{room: import("../state/room.js").Room, changes: Record<string, any>, onChange: (changes: Record<string, any>) => void}} props
  */
-export function AccessFields({ model, room, changes, onChange }) {
+export function AccessFields({ room, changes, onChange }) {
   const { info } = room;
-  if (!info || !model.has("permissions")) return null;
+  if (!info) return null;
   const { open, post = "members", invite = "admins", everyone = "", pin_messages = "admins", set_topic = "admins" } = { ...info, ...changes };
   const pick = (name) => (value) => onChange({ [name]: value || undefined });
-  const postField = html`<${Select} id="post" label=${t("create.whoCanPost")} value=${post} options=${permissions} onPick=${pick("post")} />`;
-  if (!model.has("channels")) return postField;
   const channel = info.kind === "channel";
   const bySize = !channel && !info.everyone; // the default of groups, to which a group cannot return
   return html`${channel && !room.asGuest && html`<${Visibility} info=${info} changes=${changes} onChange=${onChange} />`}
     ${!room.private && !open && !room.asGuest && html`<${History} room=${room} changes=${changes} onChange=${onChange} />`}
-    ${postField}
+    <${Select} id="post" label=${t("create.whoCanPost")} value=${post} options=${permissions} onPick=${pick("post")} />
     ${!room.private && html`<${Select} id="invite" label=${t("details.whoCanInvite")} value=${invite} options=${permissions} onPick=${pick("invite")}
       hint=${info.invite === "members" && invite === "admins" && t("details.memberLinksRevoked")} />`}
     <${Select} id="everyone" label=${t("details.whoCanMentionAll")} value=${everyone || (bySize ? "" : "admins")} onPick=${pick("everyone")}
       options=${{ ...(bySize && { "": t("details.allMembersIfSmall") }), ...permissions }}
       hint=${bySize && !everyone && t("details.allMembersIfSmallHint")} />
-    ${model.has("member_permissions") && html`
-      <${Select} id="pin-messages" label=${t("details.whoCanPin")} value=${pin_messages} options=${permissions} onPick=${pick("pin_messages")} />
-      <${Select} id="set-topic" label=${t("details.whoCanSetTopic")} value=${set_topic} options=${permissions} onPick=${pick("set_topic")} />`}`;
+    <${Select} id="pin-messages" label=${t("details.whoCanPin")} value=${pin_messages} options=${permissions} onPick=${pick("pin_messages")} />
+    <${Select} id="set-topic" label=${t("details.whoCanSetTopic")} value=${set_topic} options=${permissions} onPick=${pick("set_topic")} />`;
 }
 
 function Visibility({ info, changes, onChange }) {

@@ -81,10 +81,8 @@ export function DetailsPanel({ model, room, go, onClose }) {
         onClick=${() => go(addressOf(room.id, "pins"))} />`}
       ${room.history?.root && html`<${Row} icon="seal" text=${t("conversation.verifyHistory")} onClick=${() => go(addressOf(room.id, "history"))} />`}
       ${!room.private && mayInvite(room) && html`<${Row} icon="link" text=${t("invitations.title")} onClick=${opens(InviteDialog)} />`}
-      ${mayModerate(room) && model.has("moderation") &&
-        html`<${Row} icon="ban" text=${t("moderation.restrictionsTitle")} onClick=${opens(Restrictions)} />`}
-      ${!room.private && mayModerate(room) && model.has("incoming_webhooks") &&
-        html`<${Row} icon="send" text=${t("webhooks.title")} onClick=${opens(WebhooksDialog)} />`}
+      ${mayModerate(room) && html`<${Row} icon="ban" text=${t("moderation.restrictionsTitle")} onClick=${opens(Restrictions)} />`}
+      ${!room.private && mayModerate(room) && html`<${Row} icon="send" text=${t("webhooks.title")} onClick=${opens(WebhooksDialog)} />`}
     </ul>
     ${person && html`<${InCommon} model=${model} user=${room.other} go=${go} />`}
     ${
@@ -93,7 +91,7 @@ export function DetailsPanel({ model, room, go, onClose }) {
       html`<${Members} model=${model} room=${room} onAdd=${opens(AddMembersDialog)} />
       <ul class="rows last">
         ${joined && html`<${Row} icon="exit" text=${channel ? t("details.leaveChannel") : t("details.leaveGroup")} bad onClick=${opens(Leave)} />`}
-        ${channel && edits && model.has("archived_channels") && html`<${Row} icon="list" text=${t("channels.archive")} bad onClick=${opens(Archive)} />`}
+        ${channel && edits && html`<${Row} icon="list" text=${t("channels.archive")} bad onClick=${opens(Archive)} />`}
         ${owns(room) &&
           html`<${Row} icon="trash" text=${channel ? t("details.deleteChannel") : t("details.deleteGroup")} bad onClick=${opens(Remove)} />`}</ul>`
     }
@@ -106,7 +104,7 @@ export function AddMembersDialog({ model, room, initial = [], onDone, onClose })
   const run = async () => {
     const role = await roleForNewMembers(model, room);
     // Adding a member would change their role. The picker cannot exclude those who have joined since, or whom `info` omits.
-    const isMember = (user) => room.info.members.some((member) => member.user === user) || (room.crowded && model.has("people") && findRole(model, room, user));
+    const isMember = (user) => room.info.members.some((member) => member.user === user) || (room.crowded && findRole(model, room, user));
     const changes = [];
     for (const user of users) if (!(await isMember(user))) changes.push({ user, role });
     if (!changes.length && !users.some((user) => requested.has(user))) throw new UserError(t("error.alreadyMember"));
@@ -154,7 +152,7 @@ function Rename({ model, room, go, onClose }) {
     <${Field} id="title" label=${t("common.name")} value=${title ?? ""} onInput=${typeText("title")} dir="auto" maxlength="80" autofocus />
     ${!room.private && (typed.title || typed.listed) && html`<${NameHint} model=${model} title=${title ?? ""} except=${room.id} go=${go} onClose=${onClose} />`}
     <${TopicField} room=${room} value=${topic ?? ""} onInput=${typeText("topic")} />
-    <${AccessFields} model=${model} room=${room} changes=${typed} onChange=${(more) => setTyped((now) => ({ ...now, ...more }))} />
+    <${AccessFields} room=${room} changes=${typed} onChange=${(more) => setTyped((now) => ({ ...now, ...more }))} />
     ${room.info?.members_max && html`<${MemberLimit} kind=${kind} members=${room.size} value=${members_max} onChange=${type("members_max")} />`}
     ${!room.asGuest &&
       html`<${Span} id="kept" label=${t("details.autoDelete")} value=${retention_ms ?? 0} options=${keptFor} onPick=${type("retention_ms")} />`}

@@ -27,16 +27,14 @@ function findHere({ people }, room, text, limit) {
 }
 
 /** Reads one section of the list, given the cursors that lead to it. The last answer stays until the next one is there. @returns {Found | null} */
-function useFound(model, room, text, { cursors, limit }, wanted) {
+function useFound(model, room, text, { cursors, limit }) {
   const [found, setFound] = useState(null);
   useEffect(() => {
-    if (!wanted) return setFound(null);
     const page = cursors.at(-1);
-    const offset = page ? 0 : cursors.length * sectionRows; // older servers return no cursor
-    const ask = async () => ({ cursors, ...(await findMembers(model.session, room.id, text, { page, offset, limit })) });
+    const ask = async () => ({ cursors, ...(await findMembers(model.session, room.id, text, { page, limit })) });
     return debounce(text ? typingPause : 0, () => ask().catch(() => ({ failed: true })), setFound);
-  }, [text, cursors, limit, wanted, room.info]);
-  return wanted ? found : null;
+  }, [text, cursors, limit, room.info]);
+  return found;
 }
 
 /** @param {{model: import("../state/model.js").Model, room: import("../state/room.js").Room, onAdd: () => void}} props */
@@ -47,9 +45,9 @@ export function Members({ model, room, onAdd }) {
   const { people, me } = model;
   const total = room.size;
   const query = text.trim();
-  const remote = model.has("people") && (query !== "" || total > pageRows);
+  const remote = query !== "" || total > pageRows;
   /** @type {any} */
-  const told = useFound(model, room, query, section, model.has("people")); // of a short list, only who is invited or disabled
+  const told = useFound(model, room, query, section); // of a short list, only who is invited or disabled
   const answer = remote ? told : null;
   const invited = new Set(told?.members?.filter((member) => member.invited).map(({ user }) => user));
   const disabled = new Set(told?.members?.filter((member) => member.disabled).map(({ user }) => user));
@@ -69,7 +67,7 @@ export function Members({ model, room, onAdd }) {
     heading.current.scrollIntoView();
     heading.current.focus();
   };
-  const hasMore = next || (!cursors.at(-1) && matches > cursors.length * sectionRows + members.length);
+  const hasMore = next || (!cursors.length && matches > members.length);
   const showMore = () => (answer?.members?.length >= sectionRows ? turnTo([...cursors, next]) : setSection({ cursors, limit: members.length + pageRows }));
   const row = ({ user, role: has, name: given }) => {
     const label = people.name(user);

@@ -20,14 +20,8 @@ export async function setRole(model, room, user, role) {
   await room.loadInfo();
 }
 
-/** @param {string} conv */
+/** Earlier releases set this key for an announcement channel that they created without the setting `post`. @param {string} conv */
 const readersOnlyKey = (conv) => `readers-only/${conv}`;
-
-/**
- * Remembers on this device that a channel was created for announcements on a server that lacks the setting `post`.
- * @param {import("../state/model.js").Model} model @param {string} conv
- */
-export const rememberReadersOnly = (model, conv) => model.storage.set(readersOnlyKey(conv), true).catch(() => {});
 
 /** @param {import("../state/model.js").Model} model @param {import("../state/room.js").Room} room */
 export const roleForNewMembers = async (model, room) =>

@@ -46,8 +46,7 @@ export function WebhooksDialog({ model, room, onClose }) {
     await load();
   };
   const takeOver = () => takeOverIncomingWebhook(model.client, room.id, taking.id).then(load);
-  const mayTakeOver = (/** @type {{state: string, by: string}} */ { state, by }) =>
-    model.has("webhook_takeover") && (state !== "active" || by !== model.me);
+  const mayTakeOver = (/** @type {{state: string, by: string}} */ { state, by }) => state !== "active" || by !== model.me;
   const row = (webhook) => html`<li key=${webhook.id}>
     <span class="grow"><b dir="auto" translate="no">${webhook.name}</b>
       <small class="soft">${stopped[webhook.state] ?? t("webhooks.managedBy", { name: model.people.name(webhook.by) })}</small></span>

@@ -94,7 +94,7 @@ function useStart(open) {
 
 export function Frame() {
   const [open, setOpen] = useState(false);
-  const [page, setPage] = useState(options.origin); // the script of 0.8.0 does not send the page
+  const [page, setPage] = useState(options.origin);
   useLayoutEffect(() => {
     document.title = options.title || t("embed.title");
     document.documentElement.style.setProperty("--clock", String(clock(new Date(2000, 0, 1, 12)).length));

@@ -9,18 +9,13 @@ import { EmbeddedRoom } from "./room.js";
 
 const storageWithin = 2000; // ms
 
-// These features lead to other conversations, or to pages that the frame lacks.
-const withheld = ["channels", "forward", "moderation", "private", "saved", "scheduled", "search"];
-
 /** The web client's model, for a user whom another site has signed in. */
 class EmbeddedModel extends Model {
   embedded = true;
 
   /** @param {string} feature */
   has(feature) {
-    const open = /** @type {EmbeddedRoom | null} */ (this.open);
-    if (feature === "polls" && open?.ticket) return false; // a visitor can still vote
-    return !withheld.includes(feature) && super.has(feature);
+    return feature !== "private" && super.has(feature); // the frame cannot show encrypted conversations
   }
 
   title() {

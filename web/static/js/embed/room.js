@@ -25,7 +25,7 @@ export class EmbeddedRoom extends Room {
 
   /** The site decides whether this is a ticket. */
   get offersThreadOnly() {
-    return this.threaded && !this.ticket;
+    return !this.ticket;
   }
 
   /** Returns whether a visitor has no use for a system message. Only the arrival of an agent concerns them. @param {Entry} entry */

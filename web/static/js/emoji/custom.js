@@ -15,7 +15,7 @@ let signedIn;
 const openConversation = () => location.pathname.split("/")[2]?.replace(/%7e/gi, "~") ?? "";
 
 /** Returns the custom emoji if they can be used in a conversation. The server must not learn which ones are used in an encrypted one. */
-export const usableEmoji = (conv = openConversation()) => (signedIn?.has("custom_emoji") && conv && !isPrivate(conv) ? signedIn.emoji : undefined);
+export const usableEmoji = (conv = openConversation()) => (conv && !isPrivate(conv) ? signedIn?.emoji : undefined);
 
 export const favorites = () => (signedIn ? favoritesOf(signedIn.client).list() : defaultFavorites);
 

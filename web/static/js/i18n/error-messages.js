@@ -190,7 +190,7 @@ const byCode = {
   wrong_code: () => t("error.wrongCode"),
 };
 
-// An older node sends no reason, and a newer node may send an unknown one. Both fall back to the code.
+// An error may have no reason, and a newer node may send an unknown one. Both fall back to the code.
 setExplainer((error, nameOf = (user) => user) => {
   const { code, reason, args, retryAfter, users = [] } = error ?? {};
   const names = (args?.user ? [args.user] : users).map((user) => nameOf(user));

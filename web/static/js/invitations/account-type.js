@@ -2,11 +2,10 @@ import { html } from "../ui/view.js";
 import { t } from "../i18n/translate.js";
 
 /**
- * Explains what the people who register with an invitation will be able to read, and offers to make them guests if the server has guests.
- * @param {{offered: boolean | undefined, guest: boolean, onChoose: (guest: boolean) => void}} props
+ * Explains what the people who register with an invitation will be able to read, and offers to make them guests.
+ * @param {{guest: boolean, onChoose: (guest: boolean) => void}} props
  */
-export function AccountType({ offered, guest, onChoose }) {
-  if (!offered) return html`<p class="note">${t("invitations.memberAccess")}</p>`;
+export function AccountType({ guest, onChoose }) {
   /** @param {boolean} value @param {string} label @param {string} access */
   const option = (value, label, access) => html`<label>
     <input type="radio" name="account-type" value=${value ? "guest" : "member"} checked=${guest === value} onChange=${() => onChoose(value)} />

@@ -33,11 +33,11 @@ export function InviteDialog({ model, room, onClose }) {
   const [code, setCode] = useState(newCode); // of the next link, and the same for a retry
   const [copied, setCopied] = useState(false);
   const [chosen, setGuest] = useState(/** @type {boolean | null} */ (null));
-  const guest = chosen ?? (model.has("guests") && !room.info?.open);
+  const guest = chosen ?? !room.info?.open;
   const terms = async () => ({ role: await roleForNewMembers(model, room), guest });
   const failed = (error) => setFailure(errorText(error));
   const [load] = useState(() => newestOf(() => listInviteLinks(client, room.id), (all) => setLinks(all.sort((a, b) => b.expires - a.expires))));
-  const reload = () => model.has("moderation") && load().catch(failed);
+  const reload = () => load().catch(failed);
   useEffect(() => void reload(), []);
   /** Runs a change, and then reloads the list. @param {() => Promise<void>} change */
   const update = async (change) => {
@@ -72,7 +72,7 @@ export function InviteDialog({ model, room, onClose }) {
     <form class="dlg" method="dialog"><h2>${t("invitations.title")}</h2>
     ${(refusal || failure) && html`<p class="note bad" role="alert"><${Icon} name="alert" />${refusal || failure}</p>`}
     ${!link && html`<p>${t("invitations.intro", { title })}</p>`}
-    <${Fields} busy=${busy}><${AccountType} offered=${model.has("guests")} guest=${guest} onChoose=${choose} /><//>
+    <${Fields} busy=${busy}><${AccountType} guest=${guest} onChoose=${choose} /><//>
     ${link && html`<div class="field"><label for="link">${t("invitations.linkLabel", { title })}</label>
         <input class="input" id="link" dir="ltr" readonly value=${link} onFocus=${(event) => event.target.select()} /></div>
       <p class="soft" role="status">${t("invitations.created", { count: invitation.uses, date: dateAndTime(invitation.expires) })}</p>`}

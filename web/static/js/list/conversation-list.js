@@ -145,7 +145,7 @@ function Bar({ model, tell }) {
   return html`<header class="bar">
     ${logo ? html`<img class="logo" src=${logo} alt="" />` : me}
     <div class="grow"><h2 class="cut" dir="auto" translate="no">${workspace || name}</h2>${status && html`<p class="soft">${status}</p>`}</div>
-    ${model.has("availability") && html`<${StatusButton} model=${model} onClick=${() => tell("status")} />`}
+    <${StatusButton} model=${model} onClick=${() => tell("status")} />
     ${accountMay(model.client).browse && html`<${IconButton} icon="hash" label=${t("channels.browse")} onClick=${() => tell("browse")} />`}
     <${IconButton} icon="compose" label=${t("list.newConversation")} onClick=${() => tell("create")} />${logo && me}</header>`;
 }

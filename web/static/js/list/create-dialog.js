@@ -5,7 +5,6 @@ import { RetryKey } from "../../sdk/retry-key.js";
 import { accountMay } from "../../sdk/state/grants.js";
 import { NameHint } from "../channels/name-hint.js";
 import { MemberLimit } from "../details/member-limit.js";
-import { rememberReadersOnly } from "../details/roles.js";
 import { explain, unreviewed } from "../encryption/error-messages.js";
 import { t } from "../i18n/translate.js";
 import { UserPicker } from "../people/user-picker.js";
@@ -51,7 +50,7 @@ export function CreateDialog({ model, go, onClose, channel = false }) {
   const [chosenPolicy, setPolicy] = useState(null);
   const [post, setPost] = useState("members");
   const [channelLimit, setChannelLimit] = useState(membersMax.channel);
-  const listed = kind === "channel" && wantsPublic && model.has("channels");
+  const listed = kind === "channel" && wantsPublic;
   const policy = listed ? "all" : (chosenPolicy ?? (kind === "channel" ? "all" : "from_join"));
   const person = kind === "person" && users.length < 2; // a message to several people is a group without a title
   const named = kind !== "person";
@@ -61,16 +60,14 @@ export function CreateDialog({ model, go, onClose, channel = false }) {
   const [retryKey] = useState(() => new RetryKey());
   const run = async (left) => {
     const adminsOnly = kind === "channel" && post === "admins";
-    const asReaders = adminsOnly && !model.has("permissions"); // without the setting, only the role prevents posting
-    const access = listed ? { listed, post } : adminsOnly && !asReaders && { post };
+    const access = listed ? { listed, post } : adminsOnly && { post };
     const shape = kind === "channel" ? { kind, members_max: channelLimit } : named && { kind };
     const existing = model.list().filter((room) => room.mayPost).map((room) => room.row);
     const options = { ...shape, ...access, title: name, policy, users, encrypted: !!(privately || (person && only)) };
     const id = retryKey.of(options);
-    const conv = await startConversation(model.client, { ...options, existing, id, role: asReaders ? "reader" : "writer" }).catch((error) => {
+    const conv = await startConversation(model.client, { ...options, existing, id }).catch((error) => {
       throw privately ? explain(error, model) : error;
     });
-    if (asReaders) await rememberReadersOnly(model, conv);
     if (!left.aborted) go(addressOf(conv));
   };
   const later = privately ? t("create.addLater") : t("create.addLaterOrInvite");
@@ -90,11 +87,10 @@ export function CreateDialog({ model, go, onClose, channel = false }) {
     ${named && !privately && html`<${NameHint} model=${model} title=${title} go=${go} onClose=${onClose} />`}
     <${UserPicker} model=${model} direct=${person} privately=${privately} label=${named ? t("common.members") : t("create.to")}
       users=${users} onChange=${setUsers} without=${[model.me]} max=${guest ? 1 : (membersMax[kind] ?? membersMax.group) - 1} hint=${hint} />
-    ${kind === "channel" && model.has("channels") && html`<${PublicSwitch} on=${listed} onChange=${setPublic} />`}
+    ${kind === "channel" && html`<${PublicSwitch} on=${listed} onChange=${setPublic} />`}
     ${kind === "channel" && html`<${Choice} legend=${t("create.whoCanPost")} name="post" value=${post} onPick=${setPost} options=${writers} />`}
     ${named && !listed && html`<${Choice} legend=${t("create.history")} name="policy" value=${policy} onPick=${setPolicy} options=${policies} />`}
-    ${kind === "channel" && model.has("large_channels") &&
-      html`<${MemberLimit} kind=${kind} members=${users.length + 1} value=${channelLimit} onChange=${setChannelLimit} />`}
+    ${kind === "channel" && html`<${MemberLimit} kind=${kind} members=${users.length + 1} value=${channelLimit} onChange=${setChannelLimit} />`}
     ${mayBePrivate(kind) && html`<${EncryptionSwitch} person=${person} member=${member} on=${privately} fixed=${only} onChange=${setWanted} />`}
   <//>`;
 }

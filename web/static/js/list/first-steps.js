@@ -9,4 +9,4 @@ import { t } from "../i18n/translate.js";
 export const FirstSteps = ({ model, tell }) =>
   accountMay(model.client).guest ? html`<p>${t("list.guestFirstSteps")}</p>` : html`<p>${t("list.firstSteps")}</p>
     <button class="btn main" onClick=${() => tell("create")}>${t("list.newConversation")}</button>
-    ${model.has("channels") && html`<button class="btn bare" onClick=${() => tell("browse")}>${t("channels.browse")}</button>`}`;
+    <button class="btn bare" onClick=${() => tell("browse")}>${t("channels.browse")}</button>`;

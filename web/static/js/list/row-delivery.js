@@ -23,7 +23,7 @@ function followDelivery(room, seq, onChange) {
     shared: true,
     entries(entries) {
       events.push(...entries.filter(({ changes }) => changes));
-      receipts = receiptsAfter(receipts, entries, room.client, room.size);
+      receipts = receiptsAfter(receipts, entries);
       report();
     },
     marks(marks) {

@@ -18,10 +18,10 @@ export function Views({ model, current = "", go, tabs }) {
   const rooms = model.list();
   const sum = (/** @type {(room: Room) => number} */ numberIn) => rooms.reduce((total, room) => total + numberIn(room), 0);
   const views = [
-    tabs && { view: "", icon: homeIcon, label: t("list.home"), count: sum((room) => countOf(model, room)) },
+    ...(tabs ? [{ view: "", icon: homeIcon, label: t("list.home"), count: sum((room) => countOf(model, room)) }] : []),
     { view: "unread", icon: unreadIcon, label: t("list.filterUnread"), fresh: rooms.some((room) => isUnread(model, room)) },
-    model.has("threads") && { view: "threads", icon: "thread", label: t("list.filterThreads"), count: sum(({ row }) => row.threads || Number(!!row.answer)) },
-    model.has("search") && { view: "mentions", icon: "at", label: t("list.filterMentions"), count: addressedTotalOf(rooms.map(({ row }) => row)) },
+    { view: "threads", icon: "thread", label: t("list.filterThreads"), count: sum(({ row }) => row.threads || Number(!!row.answer)) },
+    { view: "mentions", icon: "at", label: t("list.filterMentions"), count: addressedTotalOf(rooms.map(({ row }) => row)) },
   ];
   const link = ({ view, icon, label, count = 0, fresh = false }) => {
     const address = view ? `/#${view}` : "/";
@@ -37,6 +37,6 @@ export function Views({ model, current = "", go, tabs }) {
         ? html`<span class="badge" role="img" aria-label=${t("list.unreadCount", { count })}>${cappedCount(count, countMax)}</span>`
         : fresh && html`<i class="news" role="img" aria-label=${t("list.newMessages")}></i>`}</a>`;
   };
-  const links = views.filter(Boolean).map(link);
+  const links = views.map(link);
   return tabs ? html`<div class="views">${links}</div>` : html`<div class="entries views" role="toolbar" aria-label=${t("search.messages")}>${links}</div>`;
 }

@@ -38,21 +38,22 @@ function changesOf(item, { model, conversation: room, draft, openThread, openDia
   return [
     ...inReplyOrder(model, quote, thread),
     offered.has("edit") && { icon: "edit", text: t("common.edit"), key: "E", run: () => draft.startEdit(item) },
-    model.has("forward") && { icon: "forward", text: t("messages.forward"), key: "F", run: () => openDialog("forward", item) },
-    model.has("saved") && !room.saved && !room.private &&
+    !model.embedded && { icon: "forward", text: t("messages.forward"), key: "F", run: () => openDialog("forward", item) },
+    !model.embedded && !room.saved && !room.private &&
       { icon: "bookmark", text: t("messages.save"), key: "S", run: () => openDialog("save", item) },
-    model.has("scheduled") && {
+    !model.embedded && {
       icon: "clock", text: t("scheduled.remindMe"),
       run: () => scheduledOf(model).open({ kind: "edit", item: { kind: "reminder", conv: room.id, target: item.seq } }),
     },
-    model.has("reactions") && item.note?.reactions?.length &&
+    item.note?.reactions?.length &&
       { icon: "users", text: t("messages.viewReactions"), run: () => openDialog("reactions", item) },
     may.pin &&
       { icon: "pin", text: pinned ? t("messages.unpin") : t("messages.pin"), key: "P", run: () => model.client.pin(room.id, item.seq, !pinned).catch(failed) },
     offered.has("delete") &&
       { icon: "trash", text: t("messages.delete"), key: "Delete", bad: true, run: () => openDialog("delete", item) },
     offered.has("report") && { icon: "flag", text: t("messages.report"), run: () => openDialog("report", item) },
-    mayBan(model, room, item.sender) && { icon: "ban", text: t("messages.banSender"), bad: true, run: () => openDialog("ban", item) },
+    !model.embedded && mayBan(model.me, room, item.sender) &&
+      { icon: "ban", text: t("messages.banSender"), bad: true, run: () => openDialog("ban", item) },
   ];
 }
 
@@ -60,7 +61,7 @@ function actionsOf(item, common) {
   const { me, conversation: room, leave, failed } = common;
   const { embedded } = common.model;
   return [
-    ...(room.lively && item.seq && !isErased(item) ? changesOf(item, common) : []),
+    ...(item.seq && !isErased(item) ? changesOf(item, common) : []),
     leave && !embedded && !room.saved && !room.archived &&
       { icon: "dot", text: t("messages.markUnread"), key: "U", run: () => markUnread(common.model, room, item).then(leave, failed) },
     item.sender !== me && !embedded && { icon: "user", text: t("messages.viewProfile"), key: "I", run: () => showProfile(item.sender) },

@@ -113,7 +113,7 @@ export function Message({ item, first, last, again, state, room }) {
   };
   // A long press or a right click on a reaction lists who has reacted.
   const showReacted = ({ target }) => {
-    const emoji = room.model.has("reactions") && target.closest("[data-emoji]")?.dataset.emoji;
+    const emoji = target.closest("[data-emoji]")?.dataset.emoji;
     if (emoji) room.openDialog("reactions", item, emoji);
     return emoji;
   };

@@ -19,7 +19,7 @@ export function ReactionTooltip({ item, text, n, room }) {
   const [wanted, setWanted] = useState(false);
   const [who, setWho] = useState([]);
   useEffect(() => {
-    if (!wanted || !room.model.has("reactions")) return;
+    if (!wanted) return;
     let current = true;
     const asked = whoReacted(room.model.client, room.conv, item.seq, { text, limit: hintNames });
     asked.then((page) => current && setWho(page.who), () => {}); // without the hint the button still works

@@ -51,7 +51,7 @@ export function useMessages({ model, room, log = room.log, draft, jump, openThre
   const find = (seq) => (quoted ? (quoted.find((entry) => entry.seq === seq) ?? { seq }) : room.quoted(seq));
   const common = useMemo(
     () => ({ ...shared({ model, room, draft, setFailure, setDialog: onDialog ?? setDialog, leave, targetOf }), find, jump, openThread, thread }),
-    [room, draft, quoted, people.version, groups.all, room.info, room.lively, room.writable, room.mayPost, room.row.blocked],
+    [room, draft, quoted, people.version, groups.all, room.info, room.writable, room.mayPost, room.row.blocked],
   );
   const made = useRef(new WeakMap());
   const arrange = (entries, pending) => {
@@ -111,7 +111,7 @@ function shared({ model, room, draft, setFailure, setDialog, leave, targetOf }) 
     person: (user) => people.person(user), name: (user) => people.name(user), unknown: (user) => people.unknown(user),
   };
   const mayBeNewGroup = (word) => !members.has(word) && (complete || (!groups.isHandle(word) && people.unknown(word)));
-  const writable = room.lively && room.writable && !room.row.blocked;
+  const writable = room.writable && !room.row.blocked;
   const pins = new Set(room.info?.pinned);
   const failed = (error) => setFailure(errorText(error));
   const openDialog = (kind, item, at) => setDialog({ kind, item, at, targetOf });

@@ -61,14 +61,13 @@ export function BanDialog({ model, room, item, user = item?.sender ?? "", onClos
     if (erases) await deleteAllMessages(client, room.id, user);
   };
   const name = people.name(user);
-  const canErase = model.has("erase_all");
   return html`<${FormDialog} title=${t("moderation.banTitle", { name })} button=${t("moderation.ban")} danger disabled=${link === undefined}
     run=${run} onClose=${onClose}>
     <p>${t("moderation.banExplanation", { title: model.title(room) })}</p>
     <${Reason} value=${reason} onChange=${setReason} hint=${t("moderation.reasonVisibility", { name })} />
-    ${(canErase || link) && html`<fieldset class="choice"><legend class="sr">${t("moderation.additionalActions")}</legend>
-      ${canErase && html`<${Option} id="erase" text=${t("moderation.deleteAllMessages")} on=${erases} onChange=${setErases} />`}
-      ${link && html`<${Option} id="revoke" text=${t("moderation.revokeLink")} on=${revokes} onChange=${setRevokes} />`}</fieldset>`}<//>`;
+    <fieldset class="choice"><legend class="sr">${t("moderation.additionalActions")}</legend>
+      <${Option} id="erase" text=${t("moderation.deleteAllMessages")} on=${erases} onChange=${setErases} />
+      ${link && html`<${Option} id="revoke" text=${t("moderation.revokeLink")} on=${revokes} onChange=${setRevokes} />`}</fieldset><//>`;
 }
 
 /** @param {DialogProps & {user: string}} props */

@@ -54,11 +54,11 @@ export function notifyActions(model, room, onFailure = () => {}) {
     on,
     run: () => room.set(settings()).catch((error) => onFailure(errorText(error))),
   });
-  const level = (notify) => () => ({ muted_until: 0, ...(room.threaded && { notify }) });
+  const level = (notify) => () => ({ muted_until: 0, notify });
   const own = !room.direct && (room.row.notify ?? "default") !== "default";
   return [
-    (room.threaded || room.row.kind !== "channel") && choice(names.all, level(room.direct ? "default" : "all"), current === "all"),
-    !room.direct && (room.threaded || room.row.kind === "channel") && choice(names.mentions, level("mentions"), current === "mentions"),
+    choice(names.all, level(room.direct ? "default" : "all"), current === "all"),
+    !room.direct && choice(names.mentions, level("mentions"), current === "mentions"),
     current === "timed" && choice(notifyText(model, room), () => ({ muted_until: room.row.muted_until }), true),
     choice(t("notifications.muteForHour"), () => ({ muted_until: Math.round(model.client.now()) + hour })),
     choice(t("notifications.muteUntilTomorrow"), () => ({ muted_until: tomorrow(Date.now()) })),

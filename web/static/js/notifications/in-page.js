@@ -139,7 +139,7 @@ export class InPageNotifications {
     const room = model.room(conv);
     const choices = await this.#choices();
     const messages = choices.tab ? await findNews(model, row, old) : [];
-    if (!messages.length || (model.has("availability") && (await doNotDisturb(model.session)).active)) return;
+    if (!messages.length || (await doNotDisturb(model.session)).active) return;
     const positions = messages.map((message) => {
       const { seq, time, only } = message;
       return { message, seq, time, thread: only && threadOf(message), places: placesOf(conv, threadOf(message), !!only) };

@@ -63,7 +63,7 @@ export async function findNews(model, row, old) {
   const isUnread = (/** @type {Noted} */ message) =>
     message.only ? replies.some((reply) => threadOf(reply) === threadOf(message)) : isUnseen(row, message.seq);
   const mentionsAfter = gainedMention(row, old) ? Math.min(after, row.read) : after;
-  const mayMention = (row.mentions || replies.length) && model.has("search");
+  const mayMention = row.mentions || replies.length;
   const mentions = [];
   for (const seq of mayMention ? (await mentionsIn(client, conv, { limit: mentionsMax })).seqs : []) {
     // Thread-only mentions must not displace one in the main timeline, because the user may be looking at their thread.

@@ -79,7 +79,7 @@ function useRole(model, room, user) {
   const [found, setFound] = useState(undefined);
   const { info } = room;
   const listed = info?.members.find((member) => member.user === user)?.role;
-  const beyond = !listed && info && mayManage(room) && info.members.length < info.member_count && model.has("people");
+  const beyond = !listed && info && mayManage(room) && info.members.length < info.member_count;
   useEffect(() => {
     if (beyond) findRole(model, room, user).then(setFound, () => {});
   }, [info, beyond]);
@@ -91,7 +91,7 @@ function Membership({ model, room, user, onAsk, onFailure }) {
   const [choosing, setChoosing] = useState(false);
   const has = useRole(model, room, user);
   const title = model.title(room);
-  const ban = mayBan(model, room, user, has) && html`<${Row} icon="ban" text=${t("people.banFrom", { title })} bad run=${() => onAsk("ban")} />`;
+  const ban = mayBan(model.me, room, user, has) && html`<${Row} icon="ban" text=${t("people.banFrom", { title })} bad run=${() => onAsk("ban")} />`;
   if (!has || !mayManage(room)) return ban; // a former member can be banned too
   const give = (role) => html`<${Row} icon=${role === has ? "check" : "none"} text=${roleNames[role]} aria-pressed=${role === has}
     run=${() => role === has || setRole(model, room, user, role).catch(onFailure)} />`;
@@ -99,7 +99,7 @@ function Membership({ model, room, user, onAsk, onFailure }) {
   return [
     mayChangeRoles(room) && html`<${Row} icon="user" text=${current} aria-expanded=${choosing} run=${() => setChoosing(!choosing)} />`,
     choosing && mayChangeRoles(room) && ranks.map(give),
-    mayRestrict(model, room, user, has) && html`<${Row} icon="clock" text=${t("people.restrict")} run=${() => onAsk("restrict")} />`,
+    mayRestrict(model.me, room, user, has) && html`<${Row} icon="clock" text=${t("people.restrict")} run=${() => onAsk("restrict")} />`,
     user !== model.me && mayRemove(room, has) &&
       html`<${Row} icon="exit" text=${t("people.removeFrom", { title })} bad run=${() => onAsk("remove")} />`,
     ban,

@@ -40,7 +40,7 @@ export function Profile({ model, user, heading = "h3" }) {
 export function InCommon({ model, user, go }) {
   const [shared, setShared] = useState([]);
   const [all, setAll] = useState(false);
-  const known = model.loaded && model.has("people") && user !== model.me;
+  const known = model.loaded && user !== model.me;
   useEffect(() => void (known && inCommon(model.session, user).then(setShared, () => {})), [user, known]); // the rest is useful without it
   if (!shared.length) return null;
   const hidden = all ? 0 : Math.max(0, shared.length - commonShown);

@@ -13,7 +13,7 @@ import { Avatar } from "../ui/avatar.js";
 export function usePeople(model, text, conv) {
   const { people } = model;
   const [answer, setAnswer] = useState({ text: "", users: [] });
-  const wanted = model.has("people") ? text.trim() : "";
+  const wanted = text.trim();
   useEffect(() => {
     if (!wanted) return;
     return lookUpPeople(model.session, wanted, conv, (found) => {

@@ -14,7 +14,7 @@ import { needsAttention, scheduledOf, useScheduled } from "./store.js";
  */
 export function ScheduleButton({ model, room, draft, compose, target, threadOnly }) {
   // Keys may change before an encrypted message is due, and uploads that no message uses expire.
-  if (!model.has("scheduled") || room.private || draft.edit || draft.files.length || draft.uploads.length) return null;
+  if (model.embedded || room.private || draft.edit || draft.files.length || draft.uploads.length) return null;
   const onClick = () => {
     const item = {
       ...compose(), kind: "message", conv: room.id, target: draft.reply?.seq ?? target, ...(threadOnly && { thread_only: true, everyone: undefined }),

@@ -43,7 +43,7 @@ export function QuickSwitcher({ model, query, setQuery, open, go }) {
   const [found] = useSearch(model, query);
   const channelName = accountMay(model.client).browse && query.length <= queryMax ? query.trim() : null;
   const directory = useChannels(model, channelName, directoryPage);
-  const archive = useChannels(model, model.has("archived_channels") ? channelName : null, directoryPage, true);
+  const archive = useChannels(model, channelName, directoryPage, true);
   // The results may be those of an earlier text, and Enter must not open one of them.
   const unjoined = [...directory.channels, ...archive.channels].filter(({ conv, title }) => !all.includes(model.rooms.get(conv)) && matches(title || conv));
   const channels = ranked(unjoined, rankOfChannel, roomsMax);
@@ -87,5 +87,5 @@ export function QuickSwitcher({ model, query, setQuery, open, go }) {
     ${nothing && html`<div class="void"><p role="status">${found ? says(found) : t("search.keepTyping")}</p></div>`}
     ${caveat && html`<p class="note warn" role="status">${caveat}</p>`}
     ${found && html`<${ScopeNotes} model=${model} form=${form} go=${jump} />`}
-    <${OperatorHints} model=${model} query=${query} onChange=${setQuery} /></div>`;
+    <${OperatorHints} query=${query} onChange=${setQuery} /></div>`;
 }

@@ -1,6 +1,5 @@
 // What a search of all conversations covers, and the way to the rest.
 import { html } from "../ui/view.js";
-import { accountMay } from "../../sdk/state/grants.js";
 import { t } from "../i18n/translate.js";
 import { useTabState } from "../lib/tab-state.js";
 
@@ -25,9 +24,6 @@ export function ScopeNotes({ model, form, go }) {
     setEncryptedForm({ ...blankForm, ...form });
     go("/#search?encrypted");
   };
-  return [
-    accountMay(model.client).browse && !model.has("search_public") && html`<p class="soft scope-note">${t("search.joinedOnly")}</p>`,
-    model.list().some((room) => room.private) && html`<p class="soft scope-note">${t("search.withoutEncrypted")}
-      <button class="btn s" onClick=${searchEncrypted}>${t("search.searchEncrypted")}</button></p>`,
-  ];
+  return model.list().some((room) => room.private) && html`<p class="soft scope-note">${t("search.withoutEncrypted")}
+    <button class="btn s" onClick=${searchEncrypted}>${t("search.searchEncrypted")}</button></p>`;
 }

@@ -44,11 +44,9 @@ function List({ kind, items, start, onChange }) {
   return items.length > 0 && html`<ul class="operators ${kind}" role="list" aria-label=${t("search.filters")}>${items.map(item)}</ul>`;
 }
 
-const supported = (model, encrypted) => encrypted || model.has("search_operators");
-
 /** Completes the operator at the end of a query. With `withDirectory`, it asks the server for public channels. */
 export function OperatorValues({ model, query, encrypted, onChange, withDirectory = false }) {
-  const last = supported(model, encrypted) && lastOperator(query);
+  const last = lastOperator(query);
   const asked = withDirectory && last && last.name === "in" && !last.sign && accountMay(model.client).browse ? last.value : null;
   const { channels } = useChannels(model, asked, directoryPage);
   if (!last) return null;
@@ -58,8 +56,8 @@ export function OperatorValues({ model, query, encrypted, onChange, withDirector
 }
 
 /** Lists the operators that can be added to a query, or those that its last word begins. */
-export function OperatorHints({ model, query, encrypted, onChange }) {
-  if (!supported(model, encrypted) || lastOperator(query)) return null;
+export function OperatorHints({ query, onChange }) {
+  if (lastOperator(query)) return null;
   const word = query.split(/\s/).at(-1);
   const begun = operators.filter(([text]) => text.startsWith(word.toLowerCase()));
   const start = begun.length ? query.slice(0, query.length - word.length) : `${query} `;

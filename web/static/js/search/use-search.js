@@ -9,7 +9,7 @@ import { catalog, t } from "../i18n/translate.js";
 import { useFound } from "./use-found.js";
 
 /**
- * Returns the public channel that `in:` names, if the user has not joined it. Its ID also works without the feature `search_public`.
+ * Returns the public channel that `in:` names, if the user has not joined it.
  * @param {import("../state/model.js").Model} model @param {string} text
  */
 async function unjoinedChannel(model, text) {
@@ -20,7 +20,6 @@ async function unjoinedChannel(model, text) {
 
 async function search(model, query, conv, allPrivate, before) {
   if (!model.client.welcome) await model.client.ready();
-  if (!model.has("search")) return { hits: [], error: t("search.unavailable") };
   if ((allPrivate || isPrivate(conv)) && model.privacy?.locked) return { hits: [], error: t("unread.locked") };
   const { people } = model;
   const scope = {

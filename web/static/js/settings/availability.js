@@ -37,10 +37,7 @@ const pauses = [
 ];
 
 /** @param {Props} props */
-export const Availability = ({ model }) =>
-  model.has("availability")
-    ? [html`<${StatusForm} model=${model} />`, html`<${DoNotDisturb} model=${model} />`]
-    : html`<p class="soft">${t("availability.unsupported")}</p>`;
+export const Availability = ({ model }) => [html`<${StatusForm} model=${model} />`, html`<${DoNotDisturb} model=${model} />`];
 
 /** @param {Props} props */
 function StatusForm({ model }) {

@@ -49,8 +49,7 @@ function InGroups({ model }) {
 /** @param {{model: import("../state/model.js").Model}} props */
 export function NotificationSettings({ model }) {
   useChanges(model);
-  return html`<${OnThisDevice} model=${model} />${model.has("email_notices") && html`<${EmailNotices} model=${model} />`}
-    ${model.has("notify") && html`<${InGroups} model=${model} />`}`;
+  return html`<${OnThisDevice} model=${model} /><${EmailNotices} model=${model} /><${InGroups} model=${model} />`;
 }
 
 /** @param {{model: import("../state/model.js").Model}} props */

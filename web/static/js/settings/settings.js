@@ -52,8 +52,8 @@ export function Settings({ model, at, go, onSignOut }) {
   const open = letIn ? "devices" : pages[at] ? at : wide ? "profile" : null;
   const name = model.people.name(model.me);
   const [, title, Page] = pages[open] ?? [];
-  const sso = signInMethods.passwords && signInMethods.providers.length > 0 && !!model.has("sso_linking");
-  const offered = { sso, password: signInMethods.passwords, email: !!model.has("email"), security: !!model.has("two_factor") };
+  const sso = signInMethods.passwords && signInMethods.providers.length > 0;
+  const offered = { sso, password: signInMethods.passwords, email: !!model.has("email") };
   const link = (key) =>
     html`<li><a class="rowb" href="/#settings/${key}" aria-current=${key === open ? "page" : null} onClick=${follow}>
       <${Icon} name=${pages[key][0]} />${pages[key][1]}</a></li>`;
@@ -115,7 +115,7 @@ function Profile({ model }) {
     <${Field} ...${bind("name")} label=${t("auth.yourName")} maxlength="60" autocomplete="name" dir="auto"
       hint=${isOpaque(model.me) ? t("settings.nameHint") : t("settings.nameHintWithUsername", { user: model.me })} />
     <${Field} ...${bind("about")} label=${t("settings.about")} maxlength="200" dir="auto" /></${Form}>
-    ${model.has("people") && html`<${Discoverability} model=${model} />`}`;
+    <${Discoverability} model=${model} />`;
 }
 
 function Devices({ model, letIn }) {
@@ -158,7 +158,6 @@ function Password({ model }) {
   const [elsewhere, setElsewhere] = useState(false);
   const [revoke, setRevoke] = useState(false);
   const [revoked, setRevoked] = useState(false);
-  const optional = model.has("webhook_takeover"); // otherwise the feature level decides about the webhooks
   const learn = ({ set, allowed = true }) => (allowed ? setFirst(!set) : setElsewhere(true));
   useEffect(() => void model.session.http("GET", "/v1/password").then(learn, () => setFirst(false)), []);
   const save = async () => {
@@ -167,7 +166,7 @@ function Password({ model }) {
     clear();
     setFirst(false);
     if (first) return t("settings.passwordSaved");
-    return optional && !revoke ? t("settings.passwordChangedKeepingWebhooks") : t("settings.passwordChanged");
+    return revoke ? t("settings.passwordChanged") : t("settings.passwordChangedKeepingWebhooks");
   };
   if (elsewhere) return html`<p class="soft">${t("settings.passwordManaged")}</p>`;
   if (first === null) return null;
@@ -177,7 +176,7 @@ function Password({ model }) {
       ? html`<p>${rich("settings.noPassword", { user: html`<b dir="ltr" translate="no">${model.me}</b>` })}</p>`
       : html`<${Field} ...${bind("password")} id="old" label=${t("settings.currentPassword")} ...${oldPassword} />`}
     <${Field} ...${bind("new_password")} id="new" label=${t("auth.newPassword")} ...${newPassword} />
-    ${optional && !first && !revoked && html`<${OwnWebhooks} model=${model} revoke=${revoke} onToggle=${setRevoke} />`}</${Form}>`;
+    ${!first && !revoked && html`<${OwnWebhooks} model=${model} revoke=${revoke} onToggle=${setRevoke} />`}</${Form}>`;
 }
 
 const messageLayouts = { rows: t("settings.messagesRows"), bubbles: t("settings.messagesBubbles"), compact: t("settings.densityCompact") };

@@ -46,11 +46,10 @@ export function listenForShortcuts({ model, room, place, go, closePanel, tell })
     document.querySelector(".composer")?.querySelector("textarea")?.focus();
   };
   const shortcut = ({ key, altKey, shiftKey, target }, command) => {
-    const searchable = model.has("search") && room;
     if (command === "k") return focusSearch;
     // Pressed again it is the browser's own search, which sees only what is in the page.
-    if (command === "f" && searchable && !target.closest?.(".find")) return () => go(addressOf(room.id, "search"));
-    if (command === "g" && searchable) return () => tell("date");
+    if (command === "f" && room && !target.closest?.(".find")) return () => go(addressOf(room.id, "search"));
+    if (command === "g" && room) return () => tell("date");
     const step = altKey && { ArrowDown: 1, ArrowUp: -1 }[key];
     if (!step) return null;
     const item = !shiftKey && adjacentItem(step);

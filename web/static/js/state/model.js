@@ -91,7 +91,7 @@ export class Model extends Observable {
     this.people = new People(this);
     this.status = new ConnectionStatus(client);
     this.#stopStatus = this.status.start();
-    client.on("state", () => this.keepsFiles && loadFiles(this));
+    client.on("state", () => client.known && loadFiles(this));
     client.on("outbox", (message) => this.room(conversationOf(message, this.me)).changed());
     client.on("presence", () => super.changed());
   }
@@ -106,10 +106,6 @@ export class Model extends Observable {
   get layout() {
     const chosen = this.sidebar.values.layout;
     return (chosen ? chosen === "sidebar" : this.hasChannels) ? "sidebar" : "list";
-  }
-
-  get keepsFiles() {
-    return this.has("files");
   }
 
   // open is the conversation that is shown first, if any.
@@ -304,7 +300,7 @@ export class Model extends Observable {
       if (digest.standing !== old?.standing) this.#sorted = false;
       if (row.kind === "channel" && room.listed && !this.hasChannels) noteChannels(this, true);
       if (this.loaded && room.direct && row.unread) this.people.doubt(room.other);
-      // Rows that earlier pages have kept may lack the name, and an older server does not list the members of a group without one.
+      // Rows that earlier pages have kept may lack the name, or the members of a group without one.
       if (room.listed && !room.direct && !room.info && (!row.kind || (row.kind === "group" && !row.title && !row.others))) room.loadInfo();
     }
     // These pages have all entries, and reactions may have pushed the last message out.

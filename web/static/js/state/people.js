@@ -14,7 +14,6 @@ export class People extends Profiles {
     const labels = newLabels();
     super({
       caller: model.session,
-      batches: () => model.has("people"),
       storage: model.cache,
       taken: (user, profile) => (profile ? labels.set(user, profile.name, profile.address) : labels.delete(user)),
     });
@@ -77,7 +76,7 @@ export class People extends Profiles {
 
   /** Whether a name that nobody has yet is only invited: anybody could register it, and would get nothing of what it was given. */
   get invites() {
-    return this.#model.has("people") && !document.querySelector("meta[name=registration][content=closed]");
+    return !document.querySelector("meta[name=registration][content=closed]");
   }
 
   /** @param {string} user */

@@ -45,25 +45,20 @@ export class Room extends LiveTimeline {
     return (this.#other ??= super.other);
   }
 
-  /** Whether the server has replies, edits, reactions and deletions. */
-  get lively() {
-    return this.client.has("messages");
-  }
-
-  /** Whether the server has thread-only replies, mentions of everyone and notification levels. */
-  get threaded() {
-    return this.client.has("notify");
-  }
-
   /** Whether a support desk has given the conversation a status, as docs/guides/support-desk.md describes. */
   get hasDeskStatus() {
     const { row, info } = this;
     return (row.kind ?? info?.kind) !== "channel" && ["open", "closed"].includes(String(info?.data?.status));
   }
 
+  /** Whether the script tag shows the conversation as a support ticket; see embed/room.js. */
+  get ticket() {
+    return false;
+  }
+
   /** Whether a reply can stay in its thread. A ticket is one flat exchange. */
   get offersThreadOnly() {
-    return this.threaded && !this.hasDeskStatus;
+    return !this.hasDeskStatus;
   }
 
   get asGuest() {
@@ -140,10 +135,10 @@ export class Room extends LiveTimeline {
     return this.pending.findLast(showsOutside) ?? ((fromLog && log.newest?.entries.findLast(isLiving)) || (row.last && { ...row.last, attachments: [] }));
   }
 
-  /** Whether the list must call `loadLast`. Servers before feature level 6 do not send the last message at all. */
+  /** Whether the list must call `loadLast`. */
   get lacksLast() {
-    const { row: { last, head, msg_no }, log, client } = this;
-    return !this.opened && log.high < head && (last ? !last.text && !last.blocked : msg_no > 0 && !client.has("last_message"));
+    const { row: { last, head }, log } = this;
+    return !this.opened && log.high < head && !!last && !last.text && !last.blocked;
   }
 
   /** Where the reader begins: at the first new message, or where they left off, or at the newest. */

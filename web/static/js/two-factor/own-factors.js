@@ -18,16 +18,13 @@ import { kindNames } from "./setup-dialog.js";
 const noPasskeys = () =>
   location.hostname === "127.0.0.1" ? t("twoFactor.useLocalhost", { address: location.origin.replace("127.0.0.1", "localhost") }) : t("error.passkeyNeedsHost");
 
-/** Nodes of earlier releases lack the route. @param {any} error */
-const explain = (error) => (error.code === "not_found" ? t("error.upgradeRequired") : errorText(error));
-
 /** Loads the status, and again whenever the user returns to this window. @param {Session} session */
 function useStatus(session) {
   const [state, setState] = useState({});
   const requests = useRef(0);
   const reload = async () => {
     const request = ++requests.current;
-    const next = await twoFactorStatus(session).then((status) => ({ status }), (error) => ({ failure: explain(error) }));
+    const next = await twoFactorStatus(session).then((status) => ({ status }), (error) => ({ failure: errorText(error) }));
     if (request === requests.current) setState(({ status }) => ({ status, ...next }));
   };
   useEffect(() => {
