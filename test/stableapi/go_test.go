@@ -19,10 +19,7 @@ var stablePackages = []string{
 // same type and, for a constant, the same value.
 func TestReleasedSDK(t *testing.T) {
 	t.Parallel()
-	compareWithReleases(t, goListing, goAPI(t, root), func(released, current string) bool {
-		// A listing omits the value of a constant if a later release changed it.
-		return released == current || strings.HasPrefix(released, "const ") && strings.HasPrefix(current, released+" = ")
-	})
+	compareWithRelease(t, goListing, goAPI(t, root), func(released, current string) bool { return released == current })
 }
 
 // goAPI lists the exported names, fields and methods of the stable packages in a source tree.

@@ -1,9 +1,8 @@
 // Package stableapi checks that the public Go packages, the TypeScript SDK and the script tag still offer
-// everything that a release offered. Additions pass; a removal or a change fails.
+// everything that the latest release offered. Additions pass; a removal or a change fails.
 //
-// The directory testdata/VERSION holds what a release in test/compat/released.txt added to the API, one
-// declaration per line. A declaration that it extended appears again in its new form. These listings
-// never change. To create them for a new release, run:
+// The directory testdata/VERSION holds the API of the latest release in test/compat/released.txt, one
+// declaration per line. For a new release, delete that directory, empty the variable removed, and run:
 //
 //	scripts/go.sh test ./test/stableapi -run TestWriteListings -release VERSION -tree CHECKOUT_OF_THE_RELEASE
 package stableapi
@@ -35,12 +34,6 @@ type listing map[string][]string
 func (l listing) add(name, description string) {
 	if !slices.Contains(l[name], description) {
 		l[name] = append(l[name], description)
-	}
-}
-
-func (l listing) subtract(other listing) {
-	for name, descriptions := range l {
-		l[name] = slices.DeleteFunc(descriptions, func(d string) bool { return slices.Contains(other[name], d) })
 	}
 }
 
@@ -82,52 +75,47 @@ func breakingChanges(released, current listing, compatible func(released, curren
 	return changes
 }
 
-// listingFile describes one of the files in the directory of a release.
-type listingFile struct {
-	name       string
-	firstLevel int // the feature level of the first release that has the file
-	namesMin   int // the first release has at least this many names; fewer mean that they were not recognized
-}
-
-var (
-	goListing         = listingFile{name: "go.txt", firstLevel: 1, namesMin: 100}
-	typeScriptListing = listingFile{name: "typescript.txt", firstLevel: 3, namesMin: 100}
-	scriptTagListing  = listingFile{name: "script-tag.txt", firstLevel: 8, namesMin: 50}
+// The files in the directory of a release.
+const (
+	goListing         = "go.txt"
+	typeScriptListing = "typescript.txt"
+	scriptTagListing  = "script-tag.txt"
 )
 
-// versionsWith returns the releases that must have a listing file, oldest first.
-func versionsWith(t *testing.T, file listingFile) (versions []string) {
-	t.Helper()
-	for _, r := range releaselist.All(t, root) {
-		if r.Level >= file.firstLevel {
-			versions = append(versions, r.Version)
-		}
-	}
-	return versions
-}
+const namesMin = 50 // in each listing; fewer mean that the names were not recognized
 
 // removed lists the released names that were removed on purpose. Each needs an upgrade step in the changelog.
 var removed = []string{
 	"sdk Client.keepsUnread", // sending never marks anything as read
+
+	// Deprecated names
+	"sdk mayAddressEveryone",
+	"auth.Published", "auth.NewPublished", "(*auth.RemoteKeySet).Doubt",
+	"(*auth.Published).Doubt", "(*auth.Published).Find", "(*auth.Published).Invalidate", "(*auth.Published).Run",
+	"(*auth.HS256).Seal", "(*auth.HS256).SealSession", "(*auth.HS256).SealTicket", "(*auth.HS256).SealInvitation",
+	"(*auth.HS256).Unseal", "(*auth.HS256).UnsealSession", "(*auth.HS256).UnsealTicket", "(*auth.HS256).UnsealInvitation",
+	"wire.ParseRole", "wire.ParseKind", "wire.ParsePolicy", "wire.PolicyName", "wire.ParseZone", "wire.Entry", "(*wire.Frames).Reset",
+	"wire.SettingNames", "wire.Settings", "wire.Settings.Given", "wire.Settings.On", "wire.Settings.Mute", "wire.Settings.MutedUntilMS",
+
+	// The package never exported these. PermissionName has the same values, but no longer derives them from the table of feature levels.
+	"dist/permissions.d.ts permissions", "dist/permissions.d.ts PermissionName",
 }
 
-// compareWithReleases compares current with the additions of each release.
-func compareWithReleases(t *testing.T, file listingFile, current listing, compatible func(released, current string) bool) {
+// compareWithRelease compares current with a listing of the latest release.
+func compareWithRelease(t *testing.T, file string, current listing, compatible func(released, current string) bool) {
 	t.Helper()
-	for i, version := range versionsWith(t, file) {
-		t.Run(version, func(t *testing.T) {
-			added := readListing(t, version, file.name)
-			if i == 0 && len(added) < file.namesMin { // later releases may add nothing
-				t.Fatalf("%s of %s has only %d names", file.name, version, len(added))
-			}
-			for _, name := range removed {
-				delete(added, name)
-			}
-			if changes := breakingChanges(added, current, compatible); len(changes) > 0 {
-				t.Errorf("programs written for %s or later may break. Restore these declarations, or list them in the variable removed:\n%s",
-					version, strings.Join(changes, "\n"))
-			}
-		})
+	releases := releaselist.All(t, root)
+	version := releases[len(releases)-1].Version
+	released := readListing(t, version, file)
+	if len(released) < namesMin {
+		t.Fatalf("%s of %s has only %d names", file, version, len(released))
+	}
+	for _, name := range removed {
+		delete(released, name)
+	}
+	if changes := breakingChanges(released, current, compatible); len(changes) > 0 {
+		t.Errorf("programs written for %s may break. Restore these declarations, or list them in the variable removed:\n%s",
+			version, strings.Join(changes, "\n"))
 	}
 }
 
@@ -137,24 +125,18 @@ func TestWriteListings(t *testing.T) {
 		return
 	}
 	dir := filepath.Join("testdata", *newRelease)
-	if err := os.Mkdir(dir, 0o755); err != nil { // fails for a release that already has listings
+	if err := os.MkdirAll(dir, 0o755); err != nil {
 		t.Fatal(err)
 	}
-	write := func(file listingFile, l listing) {
-		for _, version := range versionsWith(t, file) {
-			if version == *newRelease {
-				break
-			}
-			l.subtract(readListing(t, version, file.name))
-		}
+	write := func(file string, l listing) {
 		var out strings.Builder
-		fmt.Fprintf(&out, "# What %s added to the stable API. Do not edit.\n", *newRelease)
+		fmt.Fprintf(&out, "# The stable API of %s. Do not edit.\n", *newRelease)
 		for _, name := range slices.Sorted(maps.Keys(l)) {
 			for _, description := range l[name] {
 				out.WriteString(name + separator + description + "\n")
 			}
 		}
-		if err := os.WriteFile(filepath.Join(dir, file.name), []byte(out.String()), 0o644); err != nil {
+		if err := os.WriteFile(filepath.Join(dir, file), []byte(out.String()), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}

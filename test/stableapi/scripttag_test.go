@@ -15,7 +15,7 @@ import (
 // TestBrowserStorageSurvivesUpgrade in test/e2e/web runs a released script with the current frame.
 func TestReleasedScriptTag(t *testing.T) {
 	t.Parallel()
-	compareWithReleases(t, scriptTagListing, scriptTagAPI(t, root), func(released, current string) bool { return released == current })
+	compareWithRelease(t, scriptTagListing, scriptTagAPI(t, root), func(released, current string) bool { return released == current })
 }
 
 const (

@@ -13,10 +13,10 @@ import (
 )
 
 // TestReleasedTypeScriptSDK checks that the declaration files in client/ts/dist still have every
-// released declaration. Listings exist from 0.3.0 on.
+// released declaration.
 func TestReleasedTypeScriptSDK(t *testing.T) {
 	t.Parallel()
-	compareWithReleases(t, typeScriptListing, typeScriptAPI(t, filepath.Join(root, "client", "ts")), extendsDeclaration)
+	compareWithRelease(t, typeScriptListing, typeScriptAPI(t, filepath.Join(root, "client", "ts")), extendsDeclaration)
 }
 
 func TestExtendsDeclaration(t *testing.T) {
