@@ -2,7 +2,7 @@ import type { FeedRow, Info, Role } from "./protocol.js";
 /** What the server and the token allow in every conversation. */
 export interface Grants {
     user: string;
-    /** The server's features. */
+    /** The server's features. The list is empty before the first connection. */
     features: readonly string[];
     /** Whether the user is a guest or has a confined token. They cannot create, browse or widen conversations, whatever their role. */
     guest: boolean;
@@ -24,11 +24,6 @@ export interface Standing {
         state: string;
     } | null;
     can?: Grants["can"];
-}
-/** The user and the server's features. */
-interface Account {
-    me: string;
-    has(feature: string): boolean;
 }
 /** The roles of members, from the highest to the lowest. */
 export declare const ranks: readonly Role[];
@@ -61,9 +56,9 @@ export declare const mayModerate: (s: Standing) => boolean;
 /** Whether the user may remove a member who has the given role. */
 export declare const mayRemove: (s: Standing, role: string | undefined) => boolean;
 /** Whether to offer banning a user. `info` lists only the first members of a large conversation, so the user's role may be unknown. */
-export declare const mayBan: (account: Account, s: Standing, user: string, role?: Role | undefined) => boolean;
+export declare const mayBan: (me: string, s: Standing, user: string, role?: Role | undefined) => boolean;
 /** Whether to offer stopping a member from posting for a time. */
-export declare const mayRestrict: (account: Account, s: Standing, user: string, role: Role) => boolean;
+export declare const mayRestrict: (me: string, s: Standing, user: string, role: Role) => boolean;
 /** What the user may do outside of a conversation. */
 export interface AccountPermissions extends Record<"guest" | "createGroup" | "createDirect" | "browse" | "search" | "editProfile", boolean> {
     /** Returns whether the server has a feature. */
@@ -92,4 +87,3 @@ export declare function standingOf(grants: Grants, id: string, state: {
 export declare function permissionsOf(grants: Grants, s: Standing & {
     id: string;
 }): Permissions;
-export {};

@@ -6,6 +6,8 @@ import { pairOf } from "./names.js";
 export const ranks = ["owner", "admin", "writer", "reader"];
 /** Returns whether the token has a permission. */
 export const tokenAllows = ({ can }, permission) => !can || can.includes(permission);
+// Before the first connection, the user may yet turn out to be a guest or to have a restricted token.
+const areKnown = ({ features }) => features.length > 0;
 const isManager = (role) => role === "owner" || role === "admin";
 const roleIn = ({ info, row }) => info?.role ?? row.role;
 // The conversation list learns of a removal, whereas `info` can no longer be read afterwards.
@@ -42,9 +44,9 @@ export const mayModerate = (s) => mayManage(s) && !s.asGuest;
 /** Whether the user may remove a member who has the given role. */
 export const mayRemove = (s, role) => owns(s) || (mayManage(s) && !isManager(role));
 /** Whether to offer banning a user. `info` lists only the first members of a large conversation, so the user's role may be unknown. */
-export const mayBan = (account, s, user, role = s.info?.members.find((member) => member.user === user)?.role) => mayRemove(s, role) && !s.asGuest && user !== account.me && !s.ended && account.has("moderation");
+export const mayBan = (me, s, user, role = s.info?.members.find((member) => member.user === user)?.role) => mayRemove(s, role) && !s.asGuest && user !== me && !s.ended;
 /** Whether to offer stopping a member from posting for a time. */
-export const mayRestrict = (account, s, user, role) => role === "writer" && mayBan(account, s, user, role);
+export const mayRestrict = (me, s, user, role) => role === "writer" && mayBan(me, s, user, role);
 /** Returns what the user may do outside of a conversation. */
 export function accountPermissionsOf(grants) {
     const { guest, features } = grants;
@@ -54,8 +56,8 @@ export function accountPermissionsOf(grants) {
         guest,
         createGroup: !guest && tokenAllows(grants, "manage"),
         createDirect: tokenAllows(grants, "direct") && tokenAllows(grants, "send"),
-        browse: !guest && has("channels"),
-        search: has("search") && tokenAllows(grants, "read"),
+        browse: areKnown(grants) && !guest,
+        search: areKnown(grants) && tokenAllows(grants, "read"),
         editProfile: tokenAllows(grants, "profile"),
     };
 }
@@ -69,20 +71,20 @@ export function standingOf(grants, id, state) {
 }
 /** Returns what the user may do in a conversation. While their role is unknown, they may post, so that they can write offline. */
 export function permissionsOf(grants, s) {
-    const has = (feature) => grants.features.includes(feature);
+    const known = areKnown(grants);
     const member = !s.ended && !s.info?.non_member && (listedRoleIn(s) ?? "none") !== "none";
     const post = mayPost(s) && !s.row.blocked;
-    const react = has("messages") && mayWrite(s) && !s.row.blocked;
-    const deleteOwn = has("messages") && tokenAllows(grants, "send"); // even as a former member
+    const react = known && mayWrite(s) && !s.row.blocked;
+    const deleteOwn = known && tokenAllows(grants, "send"); // even as a former member
     return {
         post,
-        attach: post && has("files"),
-        reply: post && has("messages"),
+        attach: known && post,
+        reply: known && post,
         react,
         unreact: deleteOwn && !s.archived,
-        pin: has("messages") && mayPin(s) && !s.row.blocked,
-        report: has("reports") && !isPrivate(s.id),
-        removePreview: react && has("drop_preview"),
+        pin: known && mayPin(s) && !s.row.blocked,
+        report: grants.features.includes("reports") && !isPrivate(s.id),
+        removePreview: react,
         deleteOwn,
         deleteOthers: deleteOwn && mayDeleteOthers(s),
         slowed: isSlowed(s),
@@ -93,6 +95,6 @@ export function permissionsOf(grants, s) {
         removeWriters: member && mayRemove(s, "writer"),
         removeAdmins: member && mayRemove(s, "admin"),
         leave: member && !s.direct && tokenAllows(grants, "manage"),
-        mute: member && has("feed") && tokenAllows(grants, "read"),
+        mute: known && member && tokenAllows(grants, "read"),
     };
 }

@@ -1,4 +1,4 @@
-/** Custom statuses and do not disturb. These require the server feature `availability`; other servers respond with `not_found`. */
+/** Custom statuses and do not disturb. */
 import type { Session } from "./session.js";
 /** A short text that other users see in a user's profile. */
 export interface CustomStatus {

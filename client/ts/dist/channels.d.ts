@@ -1,4 +1,4 @@
-/** The channel directory: the public channels that any user can join. It requires the server feature `channels`. */
+/** The channel directory: the public channels that any user can join. */
 import type { Client } from "./client.js";
 import type { Caller } from "./people.js";
 import type { Ack } from "./protocol.js";
@@ -30,7 +30,7 @@ export interface ChannelPage {
 }
 /**
  * Lists the channels whose title or topic contains every word of `text`, ignoring case and accents. To preview a channel, read it like
- * any other conversation. With `archived`, it lists the archived channels instead, which requires the server feature `archived_channels`.
+ * any other conversation. With `archived`, it lists the archived channels instead.
  */
 export declare function findChannels(caller: Caller, text?: string, { page, limit, archived }?: {
     archived?: boolean | undefined;

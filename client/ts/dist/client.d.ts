@@ -15,8 +15,8 @@ export type { CreateOptions, Events, HistoryOptions, Options };
  * A connection to a chatnode cluster for one user. The client reconnects automatically, and queues messages and requests while it is offline. Create one
  * with `connect` or `createClient`.
  *
- * Methods that return a promise reject it with a {@link ChatError}. Some methods require a server feature; `welcome.features` lists the features that the
- * cluster offers.
+ * Methods that return a promise reject it with a {@link ChatError}. Some features depend on the server's settings; `welcome.features` lists those that the
+ * cluster offers. The server must run release 0.9.0 or later.
  */
 export declare class Client<S extends Sealer = Sealer> {
     /** The number of gaps that subscriptions detected in their sequence numbers, and filled by resubscribing. */
@@ -150,14 +150,14 @@ export declare class Client<S extends Sealer = Sealer> {
         level?: Level;
     }): Promise<Proof>;
     /**
-     * Searches the full text of messages, most recent first. Requires the server feature `search`.
+     * Searches the full text of messages, most recent first.
      *
      * `text` may contain words, "quoted phrases", and the operators `from:USER`, `from:me`, `in:CONVERSATION`, `has:link`, `has:file`, `-word`,
      * `after:DATE` and `before:DATE`. Quoted text is never an operator, and the option `operators` has no effect. Dates are in the IANA time zone
      * `zone`, such as "Europe/Berlin"; the default is this device's zone.
      *
-     * With `prefix`, words also match as prefixes. Unquoted words match their plurals and other forms in `languages`, such as "de,en". With the
-     * feature `search_public`, `public` adds the listed channels that the user has not joined.
+     * With `prefix`, words also match as prefixes. Unquoted words match their plurals and other forms in `languages`, such as "de,en".
+     * `public` adds the listed channels that the user has not joined.
      */
     search(text: string, { zone, ...options }?: {
         conv?: string;
@@ -169,7 +169,7 @@ export declare class Client<S extends Sealer = Sealer> {
         languages?: string;
         public?: boolean;
     }): Promise<Found>;
-    /** Finds the messages that mention the user, most recent first. Requires the server feature `search`. */
+    /** Finds the messages that mention the user, most recent first. */
     mentions(options?: {
         conv?: string;
         limit?: number;
@@ -197,7 +197,7 @@ export declare class Client<S extends Sealer = Sealer> {
     create(options: CreateOptions): Promise<Ack>;
     /**
      * Adds members, changes their roles, or removes them with the role `none`. With `unread`, added members start with the history unread, and are
-     * notified of it. That requires the server feature `keep_unread`, and has no effect in private conversations.
+     * notified of it. That has no effect in private conversations.
      */
     members(conv: string, changes: Change[], options?: {
         unread?: boolean;
@@ -206,19 +206,19 @@ export declare class Client<S extends Sealer = Sealer> {
     alter(conv: string, changes: Settings): Promise<Ack>;
     /** Permanently deletes a group conversation or channel for all members. Requires the owner role. */
     deleteConversation(conv: string): Promise<Ack>;
-    /** Replaces the text of one of the user's messages, and its mentions if `mentions` is given. Requires the server feature `messages`. */
+    /** Replaces the text of one of the user's messages, and its mentions if `mentions` is given. */
     edit(conv: string, target: number, text: string, mentions?: string[]): Promise<Ack>;
     /** Like `edit`, but can also change the message's link preview, content type and custom data. */
     editMessage(conv: string, target: number, content: Revision): Promise<Ack>;
-    /** Deletes a message for all members. Requires the server feature `messages`. */
+    /** Deletes a message for all members. */
     erase(conv: string, target: number): Promise<Ack>;
-    /** Replaces the user's reaction `own` to a message. An empty string removes the latest reaction. Requires the server feature `messages`. */
+    /** Replaces the user's reaction `own` to a message. An empty string removes the latest reaction. */
     react(conv: string, target: number, emoji: string): Promise<Ack>;
-    /** Adds a reaction to a message, unless the user already has it, and keeps their others. Requires the server feature `multiple_reactions`. */
+    /** Adds a reaction to a message, unless the user already has it, and keeps their others. */
     addReaction(conv: string, target: number, emoji: string): Promise<Ack>;
     /** The opposite of {@link addReaction}. A former member of an encrypted conversation must use {@link react} instead. */
     removeReaction(conv: string, target: number, emoji: string): Promise<Ack>;
-    /** Pins a message for all members, or unpins it if `pinned` is false. Requires the server feature `messages`. */
+    /** Pins a message for all members, or unpins it if `pinned` is false. */
     pin(conv: string, target: number, pinned?: boolean): Promise<Ack>;
     /**
      * Creates an invitation that lets anyone with its code join the conversation. Requires the admin role. New users become guests, unless

@@ -6,7 +6,6 @@ import { Link, tokenWithin } from "./link.js";
 import { Marks } from "./marks.js";
 import { conversationOf, isPrivate } from "./message.js";
 import { Nodes } from "./nodes.js";
-import { permissions } from "./permissions.js";
 import { Outbox } from "./outbox.js";
 import { Presence } from "./presence.js";
 import { Requests } from "./requests.js";
@@ -20,8 +19,8 @@ const tabEndsWithin = 1000;
  * A connection to a chatnode cluster for one user. The client reconnects automatically, and queues messages and requests while it is offline. Create one
  * with `connect` or `createClient`.
  *
- * Methods that return a promise reject it with a {@link ChatError}. Some methods require a server feature; `welcome.features` lists the features that the
- * cluster offers.
+ * Methods that return a promise reject it with a {@link ChatError}. Some features depend on the server's settings; `welcome.features` lists those that the
+ * cluster offers. The server must run release 0.9.0 or later.
  */
 export class Client {
     /** The number of gaps that subscriptions detected in their sequence numbers, and filled by resubscribing. */
@@ -75,29 +74,8 @@ export class Client {
                 throw error;
             });
         };
-        const write = (object, answer) => {
-            // An older server would ignore these fields and report success.
-            const { type, data, more, content_type, listed, policy, members_max } = object;
-            const ofLevel5 = (type === "alter" && object.archived !== undefined ? "archived_channels" : "") ||
-                (type === "react" && object["action"] ? "multiple_reactions" : "") ||
-                (Number(members_max) > (type === "create" ? 10_000 : 0) ? "large_channels" : "");
-            const ofLevel4 = (listed !== undefined || (type === "alter" && policy) ? "channels" : "") ||
-                (data ? "data" : more ? "streaming" : type === "edit" && content_type ? "edit_content_type" : "");
-            const needs = [
-                [object["buttons"] || object["click"] || object["poll"], "buttons", 8],
-                [type === "members" && object["unread"], "keep_unread", 9],
-                [object["guest"], "guests", 6],
-                [ofLevel5, ofLevel5, 5],
-                ...permissions.filter(([name]) => (type === "alter" || type === "create") && object[name]),
-                [ofLevel4, ofLevel4, 4],
-            ];
-            const [, feature, level] = needs.find(([used, name]) => used && !this.welcome?.features?.includes(name)) ?? [];
-            // Without keep_unread, a node of release 0.9.0 marks the conversation as read.
-            if (!feature)
-                return this.link.write(type === "send" && this.has("keep_unread") ? { ...object, keep_unread: true } : object, answer);
-            const message = `${feature} requires feature level ${level}: see chatnode upgrade`;
-            queueMicrotask(() => answer({ type: "error", code: "invalid", reason: "upgrade_required", message }));
-        };
+        // Without keep_unread, a node of release 0.9.0 marks the conversation as read.
+        const write = (object, answer) => this.link.write(object.type === "send" ? { ...object, keep_unread: true } : object, answer);
         this.requests = new Requests(write, requestWithin);
         const discarded = (message) => this.emit("discarded", message);
         const sent = (message) => this.sent(message);
@@ -263,8 +241,6 @@ export class Client {
     /** Reads one page of the user's conversation list, most recently active first. Use {@link follow} for live updates. */
     async feed(query = {}) {
         const page = await this.request({ type: "feed", ...query });
-        if (query.filter && !this.has("feed_filters"))
-            throw new ChatError("invalid", "filters require feature level 7"); // older nodes ignore them
         page.pages &&= page.pages.filter(({ conv }) => !isPrivate(conv)); // do not delay the list to fetch decryption keys
         return page;
     }
@@ -305,21 +281,21 @@ export class Client {
         return this.request({ type: "proof", conv, ...of });
     }
     /**
-     * Searches the full text of messages, most recent first. Requires the server feature `search`.
+     * Searches the full text of messages, most recent first.
      *
      * `text` may contain words, "quoted phrases", and the operators `from:USER`, `from:me`, `in:CONVERSATION`, `has:link`, `has:file`, `-word`,
      * `after:DATE` and `before:DATE`. Quoted text is never an operator, and the option `operators` has no effect. Dates are in the IANA time zone
      * `zone`, such as "Europe/Berlin"; the default is this device's zone.
      *
-     * With `prefix`, words also match as prefixes. Unquoted words match their plurals and other forms in `languages`, such as "de,en". With the
-     * feature `search_public`, `public` adds the listed channels that the user has not joined.
+     * With `prefix`, words also match as prefixes. Unquoted words match their plurals and other forms in `languages`, such as "de,en".
+     * `public` adds the listed channels that the user has not joined.
      */
     async search(text, { zone, ...options } = {}) {
         const dated = zone || /(before|after):/i.test(text);
         // Without `operators`, a node of release 0.9.0 takes them for words.
         return this.find({ text, ...(dated && (await import("./dates.js")).resolveDates(text, zone)), ...options, operators: true });
     }
-    /** Finds the messages that mention the user, most recent first. Requires the server feature `search`. */
+    /** Finds the messages that mention the user, most recent first. */
     mentions(options = {}) {
         return this.find({ mentions: true, ...options });
     }
@@ -360,7 +336,7 @@ export class Client {
     }
     /**
      * Adds members, changes their roles, or removes them with the role `none`. With `unread`, added members start with the history unread, and are
-     * notified of it. That requires the server feature `keep_unread`, and has no effect in private conversations.
+     * notified of it. That has no effect in private conversations.
      */
     members(conv, changes, options = {}) {
         return this.request({ type: "members", conv, id: newID(), changes, unread: options.unread });
@@ -373,7 +349,7 @@ export class Client {
     deleteConversation(conv) {
         return this.request({ type: "delete", conv, id: newID() });
     }
-    /** Replaces the text of one of the user's messages, and its mentions if `mentions` is given. Requires the server feature `messages`. */
+    /** Replaces the text of one of the user's messages, and its mentions if `mentions` is given. */
     edit(conv, target, text, mentions) {
         return this.editMessage(conv, target, { text, ...(mentions && { mentions }) });
     }
@@ -383,15 +359,15 @@ export class Client {
         const link = isPrivate(conv) ? undefined : preview;
         return this.request({ type: "edit", conv, id: newID(), target, text, mentions, preview: link, content_type, data, more, buttons });
     }
-    /** Deletes a message for all members. Requires the server feature `messages`. */
+    /** Deletes a message for all members. */
     erase(conv, target) {
         return this.request({ type: "erase", conv, id: newID(), target });
     }
-    /** Replaces the user's reaction `own` to a message. An empty string removes the latest reaction. Requires the server feature `messages`. */
+    /** Replaces the user's reaction `own` to a message. An empty string removes the latest reaction. */
     react(conv, target, emoji) {
         return this.request({ type: "react", conv, id: newID(), target, text: emoji });
     }
-    /** Adds a reaction to a message, unless the user already has it, and keeps their others. Requires the server feature `multiple_reactions`. */
+    /** Adds a reaction to a message, unless the user already has it, and keeps their others. */
     addReaction(conv, target, emoji) {
         return this.request({ type: "react", conv, id: newID(), target, text: emoji, action: "add" });
     }
@@ -399,7 +375,7 @@ export class Client {
     removeReaction(conv, target, emoji) {
         return this.request({ type: "react", conv, id: newID(), target, text: emoji, action: "remove" });
     }
-    /** Pins a message for all members, or unpins it if `pinned` is false. Requires the server feature `messages`. */
+    /** Pins a message for all members, or unpins it if `pinned` is false. */
     pin(conv, target, pinned = true) {
         return this.request({ type: pinned ? "pin" : "unpin", conv, id: newID(), target });
     }
@@ -511,8 +487,7 @@ export class Client {
         const now = (this.cluster = welcome.cluster ?? was ?? "");
         if (isOtherCluster(was, now))
             this.restored(now);
-        if (welcome.features?.includes("presence"))
-            this.presence.connected(); // first, or a queued read receipt would reveal an invisible user
+        this.presence.connected(); // first, or a queued read receipt would reveal an invisible user
         this.requests.connected();
         this.outgoing.connected();
         void this.outgoing.load(welcome.user);

@@ -7,5 +7,5 @@ export declare function commandOf(message: Entry): {
     name: string;
     text: string;
 } | undefined;
-/** Replaces the commands that clients suggest for the caller, who must be a bot. Requires the server feature `bots`. */
+/** Replaces the commands that clients suggest for the caller, who must be a bot. */
 export declare function setCommands(caller: Pick<Session, "http">, commands: Command[]): Promise<void>;

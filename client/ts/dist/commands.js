@@ -6,7 +6,7 @@ export function commandOf(message) {
     const { mentions, replaced } = structureOf(message); // an edit runs nothing
     return message.type === "message" && !replaced && mentions?.includes(bot) ? { bot, name, text: text.trim() } : undefined;
 }
-/** Replaces the commands that clients suggest for the caller, who must be a bot. Requires the server feature `bots`. */
+/** Replaces the commands that clients suggest for the caller, who must be a bot. */
 export async function setCommands(caller, commands) {
     await caller.http("PUT", "/v1/profile/commands", { commands });
 }

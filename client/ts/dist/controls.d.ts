@@ -26,5 +26,5 @@ export declare const buttonsOf: (message: Entry, note?: Note) => Button[];
 export declare function pollOf(message: Entry, note?: Note): Poll | undefined;
 /** Clicks a button of the message `seq`, by sending a reply in its thread. It fails with the reason `button_gone` if the author has removed it. */
 export declare const clickButton: (client: Client, conv: string, seq: number, { label, value }: Button) => Promise<Ack>;
-/** Permanently ends the voting in a poll. Its author may, and with the server feature `poll_moderation` an admin. Requires the server feature `polls`. */
+/** Permanently ends the voting in a poll. Its author and the admins may. */
 export declare const closePoll: (client: Client, conv: string, seq: number) => Promise<Ack>;

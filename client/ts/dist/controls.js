@@ -19,5 +19,5 @@ export function pollOf(message, note) {
 }
 /** Clicks a button of the message `seq`, by sending a reply in its thread. It fails with the reason `button_gone` if the author has removed it. */
 export const clickButton = (client, conv, seq, { label, value }) => client.send({ conv, target: seq, only: "thread", text: label, click: value });
-/** Permanently ends the voting in a poll. Its author may, and with the server feature `poll_moderation` an admin. Requires the server feature `polls`. */
+/** Permanently ends the voting in a poll. Its author and the admins may. */
 export const closePoll = (client, conv, seq) => client.request({ type: "close_poll", conv, id: newID(), target: seq });

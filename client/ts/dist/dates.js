@@ -3,9 +3,8 @@ export const searchParts = /-?(?:(?:in|from):[#~@]?)?["“”„‟«»「」『
 const dated = /^(before|after):(\d{4})(?:-(\d\d)(?:-(\d\d))?)?$/i;
 const day = 86_400_000;
 /**
- * Replaces each date in a search query with the timestamp of its start in an IANA time zone, by default the device's. The
- * client does this because older nodes support only fixed offsets. A zone that this runtime does not know is passed to the
- * server instead.
+ * Replaces each date in a search query with the timestamp of its start in an IANA time zone, by default the device's. A zone that
+ * this runtime does not know is passed to the server instead.
  */
 export function resolveDates(text, zone) {
     let calendar;

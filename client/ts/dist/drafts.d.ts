@@ -16,7 +16,6 @@ export interface DraftChange {
 /**
  * Returns the drafts that changed after the version `since`, including cleared ones, oldest change first. With `follow`,
  * the client's `frame` event delivers a `drafts_changed` frame for each later change, until the connection closes.
- * Requires the server feature `drafts`.
  */
 export declare function readDrafts(client: Client, { since, follow }?: {
     follow?: boolean | undefined;

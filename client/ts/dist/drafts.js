@@ -1,7 +1,6 @@
 /**
  * Returns the drafts that changed after the version `since`, including cleared ones, oldest change first. With `follow`,
  * the client's `frame` event delivers a `drafts_changed` frame for each later change, until the connection closes.
- * Requires the server feature `drafts`.
  */
 export async function readDrafts(client, { since = 0, follow = false } = {}) {
     const all = [];

@@ -1,4 +1,4 @@
-/** Emails about unread mentions and direct messages. These require the server feature `email_notices`; other servers reject the calls. */
+/** Emails about unread mentions and direct messages. */
 import type { Session } from "./session.js";
 /** The state of a user's email notices. They are sent if all fields are true. */
 export interface EmailNotices {

@@ -10,9 +10,9 @@ export interface FeedOptions {
     first?: number;
     /** The number of latest entries to prefetch for each of the `first` conversations. */
     entries?: number;
-    /** Whether rows include `last`, `data`, `open` and `others`. The default is true. Servers without the feature `last_message` omit them. */
+    /** Whether rows include `last`, `data`, `open` and `others`. The default is true. */
     last?: boolean;
-    /** Selects the conversations. `rows` and `token` must come from the same filter. Requires the server feature `feed_filters`. */
+    /** Selects the conversations. `rows` and `token` must come from the same filter. */
     filter?: FeedFilter;
     /** Called with the conversations that no longer match `filter`. */
     excluded?(convs: string[]): void;

@@ -6,8 +6,7 @@ import { type TransferOptions, type Uploaded, type UploadOptions } from "./uploa
 /** Returns the URL path of an uploaded file, which is valid on every node. Append `/preview` for its preview image. */
 export declare function filePath(conv: string, file: string): string;
 /**
- * Uploads and downloads attachments over HTTP. It does not need a `Client`, and requires the server feature `files`. See
- * docs/guides/attachments.md.
+ * Uploads and downloads attachments over HTTP. It does not need a `Client`. See docs/guides/attachments.md.
  *
  * @example
  * ```ts

@@ -16,8 +16,7 @@ export function filePath(conv, file) {
 const uploadPath = (conv) => `/v1/files/${encodeURIComponent(conv)}`;
 const picturePath = (conv) => (conv ? `/v1/conversations/${encodeURIComponent(conv)}/picture` : "/v1/profile/picture");
 /**
- * Uploads and downloads attachments over HTTP. It does not need a `Client`, and requires the server feature `files`. See
- * docs/guides/attachments.md.
+ * Uploads and downloads attachments over HTTP. It does not need a `Client`. See docs/guides/attachments.md.
  *
  * @example
  * ```ts

@@ -1,6 +1,5 @@
 /**
- * Slack-compatible incoming webhooks. Only admins of a conversation can manage them. All functions require the server feature
- * `incoming_webhooks`, and reject without it.
+ * Slack-compatible incoming webhooks. Only admins of a conversation can manage them.
  */
 import type { Client } from "./client.js";
 /** A URL through which tools that support Slack post to a conversation. */
@@ -31,6 +30,6 @@ export declare function incomingWebhooks(client: Client, conv: string): Promise<
 export declare function revokeIncomingWebhook(client: Client, conv: string, id: string): Promise<void>;
 /**
  * Puts the user in the place of a webhook's creator. If the webhook has stopped with its creator's access, its URL works again, also for
- * the creator. Requires the server feature `webhook_takeover`.
+ * the creator.
  */
 export declare function takeOverIncomingWebhook(client: Client, conv: string, id: string): Promise<void>;

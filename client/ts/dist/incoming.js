@@ -1,7 +1,6 @@
 import { ChatError } from "./errors.js";
 import { newID } from "./ids.js";
-import { callRoute } from "./routes.js";
-const call = (client, method, conv, path = "", request) => callRoute(client, "incoming_webhooks", method, `/v1/conversations/${encodeURIComponent(conv)}/incoming${path}`, request);
+const call = (client, method, conv, path = "", request) => client.http(method, `/v1/conversations/${encodeURIComponent(conv)}/incoming${path}`, undefined, request);
 /**
  * Creates an incoming webhook. Its URL is the server's public address followed by `path`, which is secret and cannot be retrieved again.
  * A call with the `key` of an earlier one returns the same webhook.
@@ -25,7 +24,7 @@ export async function revokeIncomingWebhook(client, conv, id) {
 }
 /**
  * Puts the user in the place of a webhook's creator. If the webhook has stopped with its creator's access, its URL works again, also for
- * the creator. Requires the server feature `webhook_takeover`.
+ * the creator.
  */
 export async function takeOverIncomingWebhook(client, conv, id) {
     await call(client, "POST", conv, `${pathOf(id)}/takeover`, { key: newID() });

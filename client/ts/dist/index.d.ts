@@ -28,7 +28,7 @@ export type { History, Root } from "./history.js";
 export { isOtherCluster, newID, setRandomSource } from "./ids.js";
 export { createIncomingWebhook, incomingWebhooks, revokeIncomingWebhook, takeOverIncomingWebhook, type IncomingWebhook } from "./incoming.js";
 export type { State } from "./link.js";
-export { findMentions, mayAddressEveryone, mayMentionEveryone, mentionedEveryone, mentionedUsers, type Mention, type Person } from "./mention.js";
+export { findMentions, mayMentionEveryone, mentionedEveryone, mentionedUsers, type Mention, type Person } from "./mention.js";
 export { unmatchedMentions } from "./unmatched.js";
 export { banUser, listRestrictions, restrictionOf, restrictUser, unbanUser, unrestrictUser, type Restriction } from "./moderation.js";
 export { inviteLinkOf, listInviteLinks, revokeInviteLink, type InviteLink } from "./moderation.js";

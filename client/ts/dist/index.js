@@ -23,7 +23,7 @@ export { Feed } from "./feed.js";
 export { filePath, Files } from "./files.js";
 export { isOtherCluster, newID, setRandomSource } from "./ids.js";
 export { createIncomingWebhook, incomingWebhooks, revokeIncomingWebhook, takeOverIncomingWebhook } from "./incoming.js";
-export { findMentions, mayAddressEveryone, mayMentionEveryone, mentionedEveryone, mentionedUsers } from "./mention.js";
+export { findMentions, mayMentionEveryone, mentionedEveryone, mentionedUsers } from "./mention.js";
 export { unmatchedMentions } from "./unmatched.js";
 export { banUser, listRestrictions, restrictionOf, restrictUser, unbanUser, unrestrictUser } from "./moderation.js";
 export { inviteLinkOf, listInviteLinks, revokeInviteLink } from "./moderation.js";

@@ -50,9 +50,3 @@ export declare function mayMentionEveryone({ kind, role, member_count, everyone 
     member_count?: number;
     everyone?: string;
 }): boolean;
-/** @deprecated Use {@link mayMentionEveryone}, which also considers the conversation's `everyone` permission. */
-export declare function mayAddressEveryone({ kind, role, member_count }: {
-    kind?: string;
-    role?: string;
-    member_count?: number;
-}): boolean;

@@ -61,10 +61,6 @@ export function mentionedEveryone(text, people = []) {
 export function mayMentionEveryone({ kind, role, member_count = 0, everyone }) {
     return role === "owner" || role === "admin" || (role === "writer" && (everyone ? everyone === "members" : kind === "group" && member_count <= 50));
 }
-/** @deprecated Use {@link mayMentionEveryone}, which also considers the conversation's `everyone` permission. */
-export function mayAddressEveryone({ kind, role, member_count = 0 }) {
-    return mayMentionEveryone({ kind, role, member_count });
-}
 /** Returns the user that the text after an at sign refers to, and the length of the match. */
 function resolve(rest, people) {
     const id = bareID.exec(rest.slice(0, idMax + 2))?.[0] ?? "";

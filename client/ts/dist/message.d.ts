@@ -16,9 +16,9 @@ export interface Message {
     target?: number;
     /** The users to notify, at most 50. See `mentionedUsers`. */
     mentions?: string[];
-    /** Mentions all members (`all`) or the connected members (`here`). Requires the server feature `notify`. */
+    /** Mentions all members (`all`) or the connected members (`here`). */
     everyone?: "all" | "here";
-    /** Shows a reply only in its thread, not in the main timeline. Requires `target` and the server feature `notify`. */
+    /** Shows a reply only in its thread, not in the main timeline. Requires `target`. */
     only?: "thread";
     /** Up to 10 attached files. `text` may be empty if there is an attachment. */
     attachments?: Attachment[];
@@ -34,7 +34,7 @@ export interface Message {
     background?: boolean;
     /**
      * A message to forward. The server copies it and records its author, and `text` must be empty. Forwarding to the user's
-     * own ID saves the message. Requires the server feature `forward`.
+     * own ID saves the message.
      */
     forward?: Source;
     /**
@@ -42,17 +42,17 @@ export interface Message {
      * `previews`.
      */
     preview?: string;
-    /** Custom data: a JSON object of up to 4,096 bytes. Requires the server feature `data`, and is not available in private conversations. */
+    /** Custom data: a JSON object of up to 4,096 bytes. It is not available in private conversations. */
     data?: Data;
-    /** Marks the message as unfinished until an edit without `more`. `stream` manages this flag. Requires the server feature `streaming`. */
+    /** Marks the message as unfinished until an edit without `more`. `stream` manages this flag. */
     more?: boolean;
-    /** Up to 10 choices that the message offers. Requires the server feature `buttons`, and is not available in private conversations. */
+    /** Up to 10 choices that the message offers. It is not available in private conversations. */
     buttons?: Button[];
     /** The value of a button of the message `target`. `clickButton` sets this. */
     click?: string;
-    /** Shows a click in the conversation too, as an ordinary reply. Requires the server feature `inline_clicks`. */
+    /** Shows a click in the conversation too, as an ordinary reply. */
     inline?: boolean;
-    /** Makes the message a poll, with `text` as its question. Requires the server feature `polls`, and is not available in private conversations. */
+    /** Makes the message a poll, with `text` as its question. It is not available in private conversations. */
     poll?: NewPoll;
     /** @deprecated It has no effect, because sending never marks anything as read. */
     keep_unread?: boolean;
@@ -79,7 +79,6 @@ export interface Revision {
     preview?: string;
     /**
      * The new media type of `text`. By default, the message keeps its current type; in a private conversation, it returns to the type that it was sent with.
-     * Requires the server feature `edit_content_type`.
      */
     content_type?: string;
     /** The new custom data. By default, the message keeps its data. */

@@ -56,7 +56,7 @@ export interface Report {
 export declare function reportMessage(client: Client, conv: string, seq: number, reason?: string): Promise<void>;
 /**
  * Deletes all messages and reactions that a user has written in a conversation so far. The deletions follow in the background. The caller
- * must be an admin of the conversation or have the application role. Requires the server feature `erase_all`.
+ * must be an admin of the conversation or have the application role.
  */
 export declare function deleteAllMessages(client: Client, conv: string, user: string): Promise<Ack>;
 /** Returns the report that an entry of the reports conversation stores, if any. The entry's sender is the reporter. */

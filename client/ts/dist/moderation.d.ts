@@ -1,4 +1,4 @@
-/** Bans, timed restrictions and the list of invite links. All of these require the server feature `moderation`. */
+/** Bans, timed restrictions and the list of invite links. */
 import type { Client } from "./client.js";
 import type { Ack } from "./protocol.js";
 /** A ban or a timed restriction of one user in a group conversation or channel. */

@@ -1,7 +1,6 @@
 import { newID } from "./ids.js";
-import { callRoute } from "./routes.js";
 const escape = encodeURIComponent;
-const call = (client, method, conv, path, request) => callRoute(client, "moderation", method, `/v1/conversations/${escape(conv)}/${path}`, request);
+const call = (client, method, conv, path, request) => client.http(method, `/v1/conversations/${escape(conv)}/${path}`, undefined, request);
 /**
  * Removes a user from a group conversation or channel, and prevents the user from reading or joining it until the ban is lifted. The user
  * does not have to be a member. Only admins can ban users, and only owners can ban admins.

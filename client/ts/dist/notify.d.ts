@@ -12,8 +12,8 @@ export declare const isDismissed: (row: FeedRow) => boolean;
 /** Returns whether nothing in a conversation notifies the user at the time `now`. */
 export declare function isSilenced(row: FeedRow, groups: Notify | undefined, now: number): boolean;
 /**
- * Returns the number of unread mentions and of followed threads with unread replies, whatever the user's preferences. Below feature level 9,
- * a row does not count the replies that also appear in the conversation, so these count as one if there is nothing else.
+ * Returns the number of unread mentions and of followed threads with unread replies, whatever the user's preferences. A row that an earlier
+ * release wrote does not count the replies that also appear in the conversation, so these count as one if there is nothing else.
  */
 export declare function addressedOf(row: FeedRow): number;
 /** Returns whether a message in the main timeline is after the user's read position, and has not been seen on its own. */

@@ -19,8 +19,8 @@ export function isSilenced(row, groups, now) {
     return isDismissed(row) || (row.muted_until ?? 0) > now || notifyOf(row, groups) === "none";
 }
 /**
- * Returns the number of unread mentions and of followed threads with unread replies, whatever the user's preferences. Below feature level 9,
- * a row does not count the replies that also appear in the conversation, so these count as one if there is nothing else.
+ * Returns the number of unread mentions and of followed threads with unread replies, whatever the user's preferences. A row that an earlier
+ * release wrote does not count the replies that also appear in the conversation, so these count as one if there is nothing else.
  */
 export function addressedOf(row) {
     const { mentions = 0, threads = 0, replies = 0, answer } = row;

@@ -85,13 +85,13 @@ export interface HistoryOptions {
      *   - `messages`: all messages.
      *   - `thread`: the thread that contains the message `target`.
      *   - `pinned`: the pinned messages.
-     *   - `timeline`: all messages except thread-only replies. Requires the server feature `notify`.
-     *   - `answers`: the latest unread reply in each followed thread. Requires the server feature `notify`.
+     *   - `timeline`: all messages except thread-only replies.
+     *   - `answers`: the latest unread reply in each followed thread.
      */
     view?: "messages" | "timeline" | "thread" | "answers" | "pinned";
     /** For the `thread` view, any message in the thread. */
     target?: number;
-    /** Starts at the first entry at or after this time, in Unix milliseconds. Requires the server feature `search`. */
+    /** Starts at the first entry at or after this time, in Unix milliseconds. */
     time?: number;
 }
 /** The options of `Client.create`. */
@@ -104,19 +104,19 @@ export interface CreateOptions {
     kind: Exclude<Kind, "direct">;
     /** The display name. */
     title?: string;
-    /** Who can send and edit messages. The default is `members`. Requires the server feature `permissions`. */
+    /** Who can send and edit messages. The default is `members`. */
     post?: "admins" | "members";
-    /** Who can add members and create invitations. The default is `admins`. Requires the server feature `channels`. */
+    /** Who can add members and create invitations. The default is `admins`. */
     invite?: "admins" | "members";
-    /** Who can use `@all` and `@here`. By default, admins and the members of small groups can. Requires the server feature `channels`. */
+    /** Who can use `@all` and `@here`. By default, admins and the members of small groups can. */
     everyone?: "admins" | "members";
-    /** Who can pin and unpin messages. The default is `admins`. Requires the server feature `member_permissions`. */
+    /** Who can pin and unpin messages. The default is `admins`. */
     pin_messages?: "admins" | "members";
-    /** Who can change the topic. The default is `admins`. Requires the server feature `member_permissions`. */
+    /** Who can change the topic. The default is `admins`. */
     set_topic?: "admins" | "members";
-    /** Creates a public channel that is in the channel directory. Requires the server feature `channels`. */
+    /** Creates a public channel that is in the channel directory. */
     listed?: boolean;
-    /** The application's custom data, up to 4 KiB as JSON. Requires the server feature `channels`. */
+    /** The application's custom data, up to 4 KiB as JSON. */
     data?: Data;
     /** Whether new members can read the entries from before they joined. */
     policy?: Policy;

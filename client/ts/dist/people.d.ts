@@ -1,4 +1,4 @@
-/** User profiles, user search and invitation previews. All of these require the server feature `people`. */
+/** User profiles, user search and invitation previews. */
 import type { CustomStatus } from "./availability.js";
 import { Nodes } from "./nodes.js";
 import type { Data, Kind, Policy, Role } from "./protocol.js";
@@ -30,7 +30,7 @@ export interface Profile {
     disabled?: boolean;
     /** The user is a guest, who can use only the conversations that they were added to. */
     guest?: boolean;
-    /** The user is a bot account or an incoming webhook. Requires the server feature `bots`. */
+    /** The user is a bot account or an incoming webhook. */
     bot?: boolean;
     /** What a bot offers to do. */
     commands?: Command[];
@@ -116,7 +116,7 @@ export interface FoundMembers {
     guest_count?: number;
     /** Whether the guests of a large channel could not be counted in time. */
     guests_unknown?: boolean;
-    /** The cursor to pass as `page` for the next page. It is absent on the last page, and from servers up to release 0.4.0. */
+    /** The cursor to pass as `page` for the next page. It is absent on the last page. */
     next?: string;
     /** Whether a search in a large channel may have more matches. A longer text finds them. */
     partial?: boolean;
@@ -134,7 +134,7 @@ export interface Common {
 }
 /** Returns the preview of an invitation without signing in. `join` has the form CONVERSATION/CODE. */
 export declare function previewInvitation(node: string | Nodes, join: string): Promise<Offer>;
-/** Replaces the custom data of the caller's profile. An empty object removes it. Requires the server feature `data`. */
+/** Replaces the custom data of the caller's profile. An empty object removes it. */
 export declare function setProfileData(session: Pick<Session, "http">, data: Data): Promise<void>;
 /**
  * Searches users by part of their name, ID or email address. It searches all users who are visible to the caller, or the

@@ -3,7 +3,7 @@ import { Nodes } from "./nodes.js";
 export function previewInvitation(node, join) {
     return (node instanceof Nodes ? node : new Nodes(node, { discover: false })).http("POST", "/v1/invitation", { body: { join } });
 }
-/** Replaces the custom data of the caller's profile. An empty object removes it. Requires the server feature `data`. */
+/** Replaces the custom data of the caller's profile. An empty object removes it. */
 export async function setProfileData(session, data) {
     await session.http("PUT", "/v1/profile/data", { data });
 }

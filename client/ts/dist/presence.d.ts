@@ -8,7 +8,7 @@ export interface PresenceState {
     seen?: number;
     /** The state may be out of date, because the user's node has not reported for a while. */
     stale?: boolean;
-    /** The user has do not disturb on. Requires the server feature `presence_do_not_disturb`. */
+    /** The user has do not disturb on. */
     do_not_disturb?: boolean;
 }
 /** The typing indicators of one conversation. */

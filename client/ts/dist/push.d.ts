@@ -15,13 +15,13 @@ export declare class Push {
     private readonly worker;
     /**
      * With `retract`, the worker also receives a payload with `read` when a message that it has shown is read elsewhere.
-     * `locale` is the language of the text that the server writes, as a BCP 47 tag. Below feature level 4, that text is English.
+     * `locale` is the language of the text that the server writes, as a BCP 47 tag.
      */
     private readonly options;
     constructor(session: Session, worker: ServiceWorkerRegistration, 
     /**
      * With `retract`, the worker also receives a payload with `read` when a message that it has shown is read elsewhere.
-     * `locale` is the language of the text that the server writes, as a BCP 47 tag. Below feature level 4, that text is English.
+     * `locale` is the language of the text that the server writes, as a BCP 47 tag.
      */
     options?: {
         retract?: boolean;

@@ -21,7 +21,7 @@ export class Push {
     constructor(session, worker, 
     /**
      * With `retract`, the worker also receives a payload with `read` when a message that it has shown is read elsewhere.
-     * `locale` is the language of the text that the server writes, as a BCP 47 tag. Below feature level 4, that text is English.
+     * `locale` is the language of the text that the server writes, as a BCP 47 tag.
      */
     options = {}) {
         this.session = session;
@@ -59,7 +59,7 @@ export class Push {
         if (!key)
             throw new ChatError("forbidden", "push notifications are disabled on this server");
         const { retract } = this.options;
-        const locale = (stored.locales && this.options.locale) || undefined; // older nodes reject unknown fields
+        const locale = this.options.locale || undefined;
         const manager = this.worker.pushManager;
         const old = await manager.getSubscription();
         // The server deletes an endpoint that the push service reports as expired, but the browser may keep

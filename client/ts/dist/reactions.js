@@ -16,7 +16,7 @@ export function applyReaction(note, { sender, title, text }, self) {
 export function countReaction(counts, emoji, change) {
     if (!emoji)
         return counts;
-    // A message from feature level 2 may count two spellings separately.
+    // A message that release 0.2.0 stored may count two spellings separately.
     const found = counts.find(({ text }) => text === emoji) ?? counts.find(({ text }) => sameReaction(text, emoji));
     const next = found ? counts.map((one) => (one === found ? { ...one, count: one.count + change } : one)) : [...counts, { text: emoji, count: change }];
     return next.filter(({ count }) => count > 0);

@@ -1,4 +1,4 @@
-/** Scheduled messages and reminders. All functions require the server feature `scheduled`, and reject without it. */
+/** Scheduled messages and reminders. */
 import type { Client } from "./client.js";
 import { type Code } from "./errors.js";
 /** What happens when a scheduled item is due. */
@@ -68,6 +68,6 @@ export declare function getScheduled(client: Client, id: string): Promise<Schedu
 export declare function listScheduled(client: Client): Promise<Scheduled[]>;
 /**
  * Calls `listener` with the result of {@link listScheduled} once the client is online, and whenever it may have changed, such as when a
- * reminder is due or a message has failed. It waits while the server lacks the feature. Returns the function that ends the watch.
+ * reminder is due or a message has failed. Returns the function that ends the watch.
  */
 export declare function watchScheduled(client: Client, listener: (items: Scheduled[]) => void): () => void;

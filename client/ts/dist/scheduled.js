@@ -1,9 +1,8 @@
 import { ChatError, errorOf } from "./errors.js";
 import { newID } from "./ids.js";
 import { isPrivate } from "./message.js";
-import { callRoute } from "./routes.js";
 const retryAfter = 5000;
-const call = (client, method, path, request) => callRoute(client, "scheduled", method, `/v1/scheduled${path}`, request);
+const call = (client, method, path, request) => client.http(method, `/v1/scheduled${path}`, undefined, request);
 function pathOf(id) {
     if (!/^[\da-f-]{36}$/i.test(id))
         throw new ChatError("invalid", "the ID of a scheduled message or reminder must be a UUID");
@@ -45,7 +44,7 @@ export async function listScheduled(client) {
 }
 /**
  * Calls `listener` with the result of {@link listScheduled} once the client is online, and whenever it may have changed, such as when a
- * reminder is due or a message has failed. It waits while the server lacks the feature. Returns the function that ends the watch.
+ * reminder is due or a message has failed. Returns the function that ends the watch.
  */
 export function watchScheduled(client, listener) {
     let following = false;
@@ -70,7 +69,7 @@ export function watchScheduled(client, listener) {
     }
     async function refresh() {
         stale = true;
-        if (reading || ended || client.state.phase !== "online" || !client.welcome?.features?.includes("scheduled"))
+        if (reading || ended || client.state.phase !== "online")
             return;
         clearTimeout(timer);
         stale = false;

@@ -1,8 +1,7 @@
 import type { Client } from "./client.js";
 import type { Ack, LinkPreview, Reactors } from "./protocol.js";
 /**
- * Lists the users who reacted to a message, optionally only with the emoji `text`. Requires the server feature
- * `reactions`.
+ * Lists the users who reacted to a message, optionally only with the emoji `text`.
  */
 export declare function whoReacted(client: Client, conv: string, target: number, options?: {
     text?: string;
@@ -14,7 +13,7 @@ export declare function whoReacted(client: Client, conv: string, target: number,
  * `previews`.
  */
 export declare function previewLink(client: Client, url: string): Promise<LinkPreview>;
-/** Removes the link preview from one of the user's messages. Requires the server feature `drop_preview`. */
+/** Removes the link preview from one of the user's messages. */
 export declare function dropPreview(client: Client, conv: string, target: number): Promise<Ack>;
 /**
  * Returns the first link in a text that is eligible for a preview, ignoring links in Markdown code. Use it for

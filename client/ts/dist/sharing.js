@@ -1,8 +1,7 @@
 import { newID } from "./ids.js";
 import { parseInline } from "./markdown.js";
 /**
- * Lists the users who reacted to a message, optionally only with the emoji `text`. Requires the server feature
- * `reactions`.
+ * Lists the users who reacted to a message, optionally only with the emoji `text`.
  */
 export function whoReacted(client, conv, target, options = {}) {
     return client.request({ type: "reactions", conv, target, ...options });
@@ -14,7 +13,7 @@ export function whoReacted(client, conv, target, options = {}) {
 export function previewLink(client, url) {
     return client.request({ type: "preview", url });
 }
-/** Removes the link preview from one of the user's messages. Requires the server feature `drop_preview`. */
+/** Removes the link preview from one of the user's messages. */
 export function dropPreview(client, conv, target) {
     return client.request({ type: "drop_preview", conv, id: newID(), target });
 }

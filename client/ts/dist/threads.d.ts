@@ -40,7 +40,7 @@ export interface ThreadPage {
     /** Threads may be missing, for example because a Raft group did not respond. */
     partial?: boolean;
 }
-/** Lists the threads that the user follows in all conversations. Requires the server feature `threads`. */
+/** Lists the threads that the user follows in all conversations. */
 export declare function followedThreads(session: Pick<Session, "http">, { page, limit }?: {
     page?: string;
     limit?: number;

@@ -1,5 +1,5 @@
 import { isPrivate } from "./message.js";
-/** Lists the threads that the user follows in all conversations. Requires the server feature `threads`. */
+/** Lists the threads that the user follows in all conversations. */
 export async function followedThreads(session, { page, limit } = {}) {
     const query = new URLSearchParams({ ...(page && { page }), ...(limit && { limit: String(limit) }) });
     const result = await session.http("GET", `/v1/threads?${query}`);

@@ -1,5 +1,5 @@
 /**
- * Two-factor sign-in, which requires the server feature `two_factor`. See docs/guides/two-factor.md.
+ * Two-factor sign-in. See docs/guides/two-factor.md.
  *
  * The functions that change factors reject with the reason `recent_sign_in_required` unless the user has signed in or called
  * {@link reauthenticate} in the last ten minutes.

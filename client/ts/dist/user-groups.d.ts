@@ -1,6 +1,5 @@
 /**
- * User groups, such as `@support`. To mention one, put its handle into `Message.mentions`. These calls require the server feature
- * `user_groups`.
+ * User groups, such as `@support`. To mention one, put its handle into `Message.mentions`.
  */
 import type { Caller } from "./people.js";
 /** A named set of users, which administrators manage. */

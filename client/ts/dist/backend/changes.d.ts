@@ -61,5 +61,3 @@ export declare class Changes {
     follow(options?: ChangesOptions): AsyncGenerator<ChangePage, void, undefined>;
     private poll;
 }
-/** Rethrows an error, with advice if the server does not know a route of the change stream. */
-export declare function explainOldServer(cause: unknown): never;

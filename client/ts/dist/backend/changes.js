@@ -12,11 +12,11 @@ export class Changes {
     }
     /** Enables the change stream for the whole cluster. It requires an administrator, and has no effect if the stream is enabled. */
     async enable() {
-        await this.api.request("POST", "/v1/admin/changes/enable", { idempotent: true }).catch(explainOldServer);
+        await this.api.request("POST", "/v1/admin/changes/enable", { idempotent: true });
     }
     /** Disables the change stream, which expires all cursors and stops all cluster webhooks. It requires an administrator. */
     async disable() {
-        await this.api.request("POST", "/v1/admin/changes/disable", { idempotent: true }).catch(explainOldServer);
+        await this.api.request("POST", "/v1/admin/changes/disable", { idempotent: true });
     }
     /**
      * Returns one page. It rejects with the code `conflict` if the stream is disabled, `expired` if unread changes are no longer kept, and
@@ -65,12 +65,6 @@ export class Changes {
     }
     poll({ cursor, types, slots, limit, wait = 0, signal }, idempotent) {
         const body = { cursor, types, slots, limit, wait: `${wait}ms` };
-        return this.api.request("POST", "/v1/changes", { body, idempotent, timeout: wait + responseTime, signal }).catch(explainOldServer);
+        return this.api.request("POST", "/v1/changes", { body, idempotent, timeout: wait + responseTime, signal });
     }
-}
-/** Rethrows an error, with advice if the server does not know a route of the change stream. */
-export function explainOldServer(cause) {
-    if (!(cause instanceof ChatError) || cause.code !== "not_found")
-        throw cause;
-    throw new ChatError("not_found", "the server has no change stream; update it, and run chatnode upgrade --finalize", 0, { cause });
 }

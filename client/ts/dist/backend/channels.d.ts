@@ -1,5 +1,5 @@
 import type { Requester } from "./request.js";
-/** Manages the channel directory. Use it as `backend.channels`. It requires feature level 4. */
+/** Manages the channel directory. Use it as `backend.channels`. */
 export declare class Channels {
     private readonly api;
     constructor(api: Requester);

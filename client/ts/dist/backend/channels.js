@@ -1,4 +1,4 @@
-/** Manages the channel directory. Use it as `backend.channels`. It requires feature level 4. */
+/** Manages the channel directory. Use it as `backend.channels`. */
 export class Channels {
     api;
     constructor(api) {

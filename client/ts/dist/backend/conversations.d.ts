@@ -13,7 +13,7 @@ export interface ListedConversation {
     msg_no: number;
     /** The time of the latest entry, in Unix milliseconds. */
     time: number;
-    /** The custom data. Requires feature level 8. */
+    /** The custom data. */
     data?: Data;
 }
 /** Manages conversations and their members, without being a member. Use it as `backend.conversations`. */
@@ -33,7 +33,7 @@ export declare class Conversations {
     update(conv: string, settings: Settings): Promise<Ack>;
     /** Permanently deletes a group conversation or channel for all members. */
     delete(conv: string): Promise<Ack>;
-    /** Yields every conversation of the cluster, in no particular order. `data` selects them as in an inbox filter, and requires feature level 8. */
+    /** Yields every conversation of the cluster, in no particular order. `data` selects them as in an inbox filter. */
     list(filter?: Pick<InboxFilter, "data">): AsyncGenerator<ListedConversation>;
     /** Returns a page of the members whose name or ID contains `text`. `limit` is 60 by default, and at most 500. `page` is the previous page's `next`. */
     members(conv: string, { text, offset, limit, page }?: {
@@ -44,7 +44,7 @@ export declare class Conversations {
     }): Promise<FoundMembers>;
     /**
      * Adds up to 100 members, changes their roles, or removes them with the role `none`. All changes must be of the same kind.
-     * With `unread`, added members start with the history unread, and are notified of it (feature level 9).
+     * With `unread`, added members start with the history unread, and are notified of it.
      */
     changeMembers(conv: string, changes: Change[], options?: {
         unread?: boolean;

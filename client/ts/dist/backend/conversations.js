@@ -1,4 +1,3 @@
-import { ChatError, errorOf } from "../errors.js";
 import { newID, randomHex } from "../ids.js";
 import { path } from "./request.js";
 /** Manages conversations and their members, without being a member. Use it as `backend.conversations`. */
@@ -20,27 +19,18 @@ export class Conversations {
     }
     /** Changes the given settings. */
     async update(conv, settings) {
-        if (settings.members_max || settings.archived !== undefined) {
-            // A server that does not report the limit may ignore these fields and report success.
-            const { kind, members_max } = await this.get(conv);
-            const message = "changing members_max or archived requires feature level 5: see chatnode upgrade";
-            if (!members_max && kind !== "direct")
-                throw errorOf({ code: "invalid", reason: "upgrade_required", message });
-        }
         return this.api.request("PATCH", path `/v1/conversations/${conv}`, { body: settings, key: newID() });
     }
     /** Permanently deletes a group conversation or channel for all members. */
     async delete(conv) {
         return this.api.request("DELETE", path `/v1/conversations/${conv}`, { key: newID() });
     }
-    /** Yields every conversation of the cluster, in no particular order. `data` selects them as in an inbox filter, and requires feature level 8. */
+    /** Yields every conversation of the cluster, in no particular order. `data` selects them as in an inbox filter. */
     async *list(filter) {
         const data = filter?.data && JSON.stringify(filter.data);
         let page;
         do {
             const found = await this.api.request("GET", "/v1/admin/conversations", { query: { limit: 200, page, data }, asApp: true });
-            if (data && !found.filtered)
-                throw new ChatError("invalid", "the server cannot filter all conversations; upgrade it to feature level 8");
             yield* found.conversations;
             page = found.page;
         } while (page);
@@ -51,7 +41,7 @@ export class Conversations {
     }
     /**
      * Adds up to 100 members, changes their roles, or removes them with the role `none`. All changes must be of the same kind.
-     * With `unread`, added members start with the history unread, and are notified of it (feature level 9).
+     * With `unread`, added members start with the history unread, and are notified of it.
      */
     async changeMembers(conv, changes, options = {}) {
         return this.api.request("POST", path `/v1/conversations/${conv}/members`, { body: { changes, unread: options.unread }, key: newID() });

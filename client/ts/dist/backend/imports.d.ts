@@ -11,11 +11,11 @@ export interface ImportAccount {
     name?: string;
     /** Whether the account is disabled. */
     disabled?: boolean;
-    /** The email address. Requires feature level 5, like the following fields. */
+    /** The email address. */
     email?: string;
     /** When this description was true, in Unix milliseconds. An older one than the last changes nothing. */
     as_of?: number;
-    /** Whether the user is a guest. Requires feature level 6. */
+    /** Whether the user is a guest. */
     guest?: boolean;
     /** The description is current, whatever its time. */
     latest?: boolean;
@@ -23,7 +23,7 @@ export interface ImportAccount {
     alias?: boolean;
     /** Lets incoming webhooks mention the user by this ID, unless another user already has it. */
     slack_id?: string;
-    /** The profile picture in base64, with an ID that changes whenever the image does. A dry run may omit the image. Requires feature level 9. */
+    /** The profile picture in base64, with an ID that changes whenever the image does. A dry run may omit the image. */
     picture?: {
         id: string;
         image?: string;
@@ -62,7 +62,7 @@ export interface ImportedAccount {
     name?: string;
     /** The imported address, if the account still has it. */
     email?: string;
-    /** An import has described the account at feature level 5 or later. */
+    /** An import has described the account. Imports by releases before 0.5.0 did not record that. */
     tracked?: boolean;
     /** The account is waiting for its first password. */
     claimable?: boolean;
@@ -77,7 +77,7 @@ export interface ImportedAccount {
 export interface PasswordLink {
     /** Sets the password within one day. Omitted if the account cannot be claimed. */
     ticket?: string;
-    /** Earlier links remain valid, which can happen below feature level 5. */
+    /** Earlier links remain valid. */
     tickets_kept?: boolean;
     /** Why this recipient got no email. */
     not_emailed?: string;
@@ -119,13 +119,13 @@ export interface ImportEntry {
     admins_only?: boolean;
     /** The member limit, in a `settings` entry. Members beyond 10,000 must follow the last message. */
     members_max?: number;
-    /** Archives the channel. Later entries are still imported. Requires feature level 5. */
+    /** Archives the channel. Later entries are still imported. */
     archived?: boolean;
-    /** The settings to change even if their values are empty or false. A new title must be named here. Requires feature level 5. */
+    /** The settings to change even if their values are empty or false. A new title must be named here. */
     set?: ("title" | "topic" | "public" | "admins_only" | "archived")[];
-    /** The permissions to change, in a settings entry. Requires feature level 7. */
+    /** The permissions to change, in a settings entry. */
     permissions?: Partial<Record<Exclude<PermissionName, "post">, "members" | "admins">>;
-    /** Identifies a message in the other system, even after its deletion. Requires feature level 5. */
+    /** Identifies a message in the other system, even after its deletion. */
     ref?: number;
 }
 /** A consecutive part of a conversation's history. */
@@ -138,7 +138,7 @@ export interface ImportBatch {
     entries: ImportEntry[];
     /** Completes the import, so that members can write. */
     last?: boolean;
-    /** The time of the imported data. The server keeps the highest value. Requires feature level 5. */
+    /** The time of the imported data. The server keeps the highest value. */
     as_of?: number;
 }
 /** The progress of a conversation's import. */
@@ -152,7 +152,7 @@ export interface ImportState {
     /** The last batch has been applied. */
     done: boolean;
 }
-/** An {@link ImportEntry} that can also have one of the types of feature level 5. */
+/** An {@link ImportEntry} that can also have one of the types that change an imported conversation. */
 export interface ImportChange extends Omit<ImportEntry, "type"> {
     /** The kind of event. */
     type: ImportEntry["type"] | "edit" | "unreact" | "unpin";
@@ -166,7 +166,7 @@ export interface ImportExtension extends Omit<ImportBatch, "entries"> {
 export interface ImportedConversation {
     /** The conversation's ID. */
     conv: string;
-    /** The source of the import. It is empty if the conversation was deleted below feature level 5. */
+    /** The source of the import. It is empty if the conversation was deleted by a release before 0.5.0. */
     source: string;
     /** The conversation has been deleted. */
     deleted?: boolean;
@@ -212,10 +212,10 @@ export declare class Imports {
     }): Promise<PasswordLink>;
     /** Appends a batch of history. If the returned source is the batch's, continue after the returned head. */
     append(conv: string, batch: ImportBatch): Promise<ImportState>;
-    /** Appends a batch at the end of a conversation, even if its import is complete. Requires feature level 5. */
+    /** Appends a batch at the end of a conversation, even if its import is complete. */
     extend(conv: string, batch: ImportExtension): Promise<ImportState>;
-    /** Yields the conversations that imports have created, including deleted ones. Requires feature level 5. */
+    /** Yields the conversations that imports have created, including deleted ones. */
     list(): AsyncGenerator<ImportedConversation>;
-    /** Returns a page of a conversation's entries. Pass its `next` as `after` to continue. Requires feature level 5. */
+    /** Returns a page of a conversation's entries. Pass its `next` as `after` to continue. */
     log(conv: string, after?: number): Promise<ImportLog>;
 }

@@ -27,11 +27,11 @@ export class Imports {
     append(conv, batch) {
         return this.api.request("POST", path `/v1/admin/import/${conv}`, { body: batch, idempotent: true });
     }
-    /** Appends a batch at the end of a conversation, even if its import is complete. Requires feature level 5. */
+    /** Appends a batch at the end of a conversation, even if its import is complete. */
     extend(conv, batch) {
         return this.api.request("POST", path `/v1/admin/import/${conv}`, { body: { ...batch, extend: true }, idempotent: true });
     }
-    /** Yields the conversations that imports have created, including deleted ones. Requires feature level 5. */
+    /** Yields the conversations that imports have created, including deleted ones. */
     async *list() {
         let after;
         do {
@@ -40,7 +40,7 @@ export class Imports {
             after = page.next;
         } while (after);
     }
-    /** Returns a page of a conversation's entries. Pass its `next` as `after` to continue. Requires feature level 5. */
+    /** Returns a page of a conversation's entries. Pass its `next` as `after` to continue. */
     log(conv, after = 0) {
         return this.api.request("GET", path `/v1/admin/import/${conv}`, { query: { after } });
     }

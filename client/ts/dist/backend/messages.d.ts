@@ -14,7 +14,7 @@ export declare class Messages {
     sendAs(user: string, message: Omit<Message, "cluster">): Promise<Ack>;
     /** Changes a message that the application has sent. */
     edit(conv: string, seq: number, content: Revision): Promise<Ack>;
-    /** Ends the voting in a poll that the application has sent. Requires feature level 8. */
+    /** Ends the voting in a poll that the application has sent. */
     closePoll(conv: string, seq: number): Promise<Ack>;
     /** Deletes any user's message for all members. */
     delete(conv: string, seq: number): Promise<Ack>;

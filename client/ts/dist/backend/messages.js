@@ -23,7 +23,7 @@ export class Messages {
     async edit(conv, seq, content) {
         return this.api.request("PATCH", path `/v1/conversations/${conv}/messages/${seq}`, { body: content, key: newID() });
     }
-    /** Ends the voting in a poll that the application has sent. Requires feature level 8. */
+    /** Ends the voting in a poll that the application has sent. */
     async closePoll(conv, seq) {
         return this.api.request("POST", path `/v1/conversations/${conv}/messages/${seq}/close`, { key: newID() });
     }

@@ -26,10 +26,10 @@ export interface SCIMMapping {
     over_limit?: number;
     /** The only owner has left the groups, but was not removed. */
     last_owner?: boolean;
-    /** The member limit, if users are over it. From feature level 5. */
+    /** The member limit, if users are over it. */
     members_max?: number;
 }
-/** Maps SCIM groups to conversations. Use it as `backend.scim`. It requires feature level 4. */
+/** Maps SCIM groups to conversations. Use it as `backend.scim`. */
 export declare class SCIM {
     private readonly api;
     constructor(api: Requester);

@@ -1,4 +1,4 @@
-/** Maps SCIM groups to conversations. Use it as `backend.scim`. It requires feature level 4. */
+/** Maps SCIM groups to conversations. Use it as `backend.scim`. */
 export class SCIM {
     api;
     constructor(api) {

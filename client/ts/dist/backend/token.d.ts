@@ -6,7 +6,7 @@ export interface TokenOptions {
     ttl?: number;
     /** Restricts the token to these permissions. An empty list allows nothing. By default, the token is unrestricted. */
     can?: Permission[];
-    /** Limits the token to the user's own conversations and their members, as for a guest. Requires feature level 7: older servers reject the token. */
+    /** Limits the token to the user's own conversations and their members, as for a guest. */
     confined?: boolean;
     /** Binds the token to one device ID. */
     device?: string;

@@ -56,7 +56,7 @@ export declare class Users {
     constructor(api: Requester);
     /** Returns one user, or undefined if the user has never connected and has no account. */
     get(user: string): Promise<User | undefined>;
-    /** Yields the matching users in the order of their IDs, after the user whose ID equals the text. It requires feature level 4. */
+    /** Yields the matching users in the order of their IDs, after the user whose ID equals the text. */
     list({ text, filter }?: UserSearch): AsyncGenerator<User>;
     /** Makes a user a full administrator. */
     makeAdmin(user: string): Promise<void>;
@@ -66,7 +66,7 @@ export declare class Users {
     create(user: string, password: string): Promise<User>;
     /**
      * Sends a single-use invitation to register, which is valid for `ttl` seconds: three days by default, and at most 30.
-     * `locale` is the language of the email. It requires email settings and feature level 5.
+     * `locale` is the language of the email. It requires email settings.
      */
     inviteByEmail(to: string, { locale, ttl }?: {
         locale?: string;
@@ -78,13 +78,13 @@ export declare class Users {
     createAPIKey(bot: string, name: string, scopes?: string[]): Promise<string>;
     /** Sets a new password and signs the user out everywhere. The user must verify their email addresses again. */
     resetPassword(user: string, password: string): Promise<void>;
-    /** Removes a user's second factors and recovery codes, and signs the user out everywhere. It requires feature level 7. */
+    /** Removes a user's second factors and recovery codes, and signs the user out everywhere. */
     resetTwoFactor(user: string): Promise<void>;
     /** Suspends a user who is not an administrator: the user's connections close and their tokens stop working. */
     disable(user: string): Promise<void>;
     /** Reverses {@link disable}. */
     enable(user: string): Promise<void>;
-    /** Converts a user, who need not have connected yet, to a guest or back to a member. It requires feature level 6. */
+    /** Converts a user, who need not have connected yet, to a guest or back to a member. */
     setGuest(user: string, guest: boolean): Promise<void>;
     /** Permanently deletes a user who is not an administrator. With `erase`, the user's messages and reactions are deleted too, in the background. */
     delete(user: string, { erase }?: {
@@ -96,7 +96,7 @@ export declare class Users {
     revokeSession(user: string, device: string): Promise<void>;
     /**
      * Returns a page of a user's conversation list, with the unread counts, most recently active first. For the next page, pass `before` from the result.
-     * Requires the `secret` option. `filter` requires the server feature `feed_filters`, and can leave a page empty although more follow.
+     * Requires the `secret` option. `filter` can leave a page empty although more follow.
      */
     conversations(user: string, { before, limit, filter }?: {
         before?: string;

@@ -1,4 +1,3 @@
-import { ChatError } from "../errors.js";
 import { path } from "./request.js";
 const users = "/v1/admin/users";
 /** Manages accounts, profiles and sessions. Use it as `backend.users`. */
@@ -12,15 +11,12 @@ export class Users {
         const { users: found } = await this.api.request("GET", users, { query: { user } });
         return found.find((one) => one.user === user);
     }
-    /** Yields the matching users in the order of their IDs, after the user whose ID equals the text. It requires feature level 4. */
+    /** Yields the matching users in the order of their IDs, after the user whose ID equals the text. */
     async *list({ text, filter } = {}) {
         let page;
         do {
             const query = { q: text, filter, limit: 200, page };
             const found = await this.api.request("GET", users, { query });
-            // An older node ignores the parameters.
-            if (found.total === undefined)
-                throw new ChatError("invalid", "the server cannot search users: upgrade it, and run chatnode upgrade --finalize");
             yield* found.users;
             page = found.next;
         } while (page);
@@ -39,7 +35,7 @@ export class Users {
     }
     /**
      * Sends a single-use invitation to register, which is valid for `ttl` seconds: three days by default, and at most 30.
-     * `locale` is the language of the email. It requires email settings and feature level 5.
+     * `locale` is the language of the email. It requires email settings.
      */
     async inviteByEmail(to, { locale, ttl = 3 * 86400 } = {}) {
         await this.api.request("POST", "/v1/admin/invitations/email", { body: { to, locale, ttl_seconds: ttl } });
@@ -56,7 +52,7 @@ export class Users {
     async resetPassword(user, password) {
         await this.api.request("POST", `${users}/reset`, { body: { user, password }, idempotent: true });
     }
-    /** Removes a user's second factors and recovery codes, and signs the user out everywhere. It requires feature level 7. */
+    /** Removes a user's second factors and recovery codes, and signs the user out everywhere. */
     async resetTwoFactor(user) {
         await this.api.request("POST", `${users}/two-factor/reset`, { body: { user }, idempotent: true });
     }
@@ -68,7 +64,7 @@ export class Users {
     async enable(user) {
         await this.api.request("POST", `${users}/disable`, { body: { user, disabled: false }, idempotent: true, asApp: true });
     }
-    /** Converts a user, who need not have connected yet, to a guest or back to a member. It requires feature level 6. */
+    /** Converts a user, who need not have connected yet, to a guest or back to a member. */
     async setGuest(user, guest) {
         await this.api.request("POST", `${users}/guest`, { body: { user, guest }, idempotent: true, asApp: true });
     }
@@ -86,7 +82,7 @@ export class Users {
     }
     /**
      * Returns a page of a user's conversation list, with the unread counts, most recently active first. For the next page, pass `before` from the result.
-     * Requires the `secret` option. `filter` requires the server feature `feed_filters`, and can leave a page empty although more follow.
+     * Requires the `secret` option. `filter` can leave a page empty although more follow.
      */
     conversations(user, { before, limit, filter } = {}) {
         const query = { before, limit, ...filter, data: JSON.stringify(filter?.data), convs: filter?.convs?.join() };

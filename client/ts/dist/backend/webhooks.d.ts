@@ -1,5 +1,5 @@
 import type { Entry } from "../protocol.js";
-import { type ChangeType } from "./changes.js";
+import type { ChangeType } from "./changes.js";
 import { type Requester } from "./request.js";
 /** The settings of a cluster webhook. */
 export interface WebhookSettings {

@@ -1,4 +1,3 @@
-import { explainOldServer } from "./changes.js";
 import { path } from "./request.js";
 /** Cluster webhooks, which post the change stream to an endpoint. They require an administrator. See docs/guides/change-stream.md. */
 export class Webhooks {
@@ -11,15 +10,15 @@ export class Webhooks {
      * only the given settings, and returns undefined. If the response with the secret was lost, call {@link rotateSecret}.
      */
     async put(name, settings) {
-        return (await this.api.request("PUT", path `/v1/admin/webhooks/${name}`, { body: settings }).catch(explainOldServer)).secret;
+        return (await this.api.request("PUT", path `/v1/admin/webhooks/${name}`, { body: settings })).secret;
     }
     /** Returns all webhooks, sorted by name. */
     async list() {
-        return (await this.api.request("GET", "/v1/admin/webhooks").catch(explainOldServer)).webhooks;
+        return (await this.api.request("GET", "/v1/admin/webhooks")).webhooks;
     }
     /** Deletes a webhook. It succeeds if there is none. */
     async delete(name) {
-        await this.api.request("DELETE", path `/v1/admin/webhooks/${name}`, { idempotent: true }).catch(explainOldServer);
+        await this.api.request("DELETE", path `/v1/admin/webhooks/${name}`, { idempotent: true });
     }
     /** Returns a new secret for a webhook. For `overlap` milliseconds, a day by default, requests are also signed with the previous secret. */
     async rotateSecret(name, { overlap } = {}) {

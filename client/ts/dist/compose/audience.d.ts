@@ -13,8 +13,6 @@ export interface Audience extends Membership {
     conv: string;
     /** The writer. */
     me: string;
-    /** Whether the server supports `@all` and `@here`. */
-    notifies: boolean;
     /** The user groups by handle. A member with the same ID takes precedence. */
     groups?: ReadonlyMap<string, UserGroup>;
     /** The writer is a guest, who can mention user groups but cannot list them. */
@@ -38,6 +36,6 @@ export declare const recentSenders: ({ entries }: Membership) => string[];
 /** Returns the value of `Message.mentions` for a text. */
 export declare function mentionsOf(text: string, audience: Audience): string[];
 /** Returns whether the writer may use `@all` and `@here`. */
-export declare const mayNotifyAll: ({ conv, notifies, info, row }: Audience) => boolean;
+export declare const mayNotifyAll: ({ conv, info, row }: Audience) => boolean;
 /** Returns the value of `Message.everyone` that a text asks for, whether or not the writer may use it. */
 export declare const everyoneOf: (text: string, audience: Audience) => "all" | "here" | undefined;

@@ -31,6 +31,6 @@ export function mentionsOf(text, audience) {
     return [...new Set(users)].filter((user) => guessed || members.has(user) || audience.groups?.has(user)).slice(0, mentionsMax);
 }
 /** Returns whether the writer may use `@all` and `@here`. */
-export const mayNotifyAll = ({ conv, notifies, info, row }) => notifies && !pairOf(conv) && mayMentionEveryone({ ...info, ...row });
+export const mayNotifyAll = ({ conv, info, row }) => !pairOf(conv) && mayMentionEveryone({ ...info, ...row });
 /** Returns the value of `Message.everyone` that a text asks for, whether or not the writer may use it. */
 export const everyoneOf = (text, audience) => mentionedEveryone(text, mentionable(audience));

@@ -77,7 +77,7 @@ export class DraftSync {
         }
     }
     get #active() {
-        return this.client.state.phase === "online" && !this.#drafts.forgotten && this.client.has("drafts");
+        return this.client.state.phase === "online" && !this.#drafts.forgotten;
     }
     #changed(draft) {
         const { key } = draft;

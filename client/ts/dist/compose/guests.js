@@ -45,7 +45,7 @@ export function watchGuests(client, conv, report, draft) {
         void (present ? cache?.set(key, true) : cache?.delete(key));
     });
     const ask = () => {
-        if (client.state.phase !== "online" || !client.has("guests") || client.known?.guest)
+        if (client.state.phase !== "online" || client.known?.guest)
             return;
         askedAt = Date.now();
         load().catch(({ retry }) => {

@@ -10,7 +10,7 @@ import { Lookup } from "./lookup.js";
 export const typingPause = 400; // ms
 export const listedMax = 5;
 /** Returns a lookup of whether a user is a member, for conversations whose members the client does not all know. */
-export const membershipLookup = (client, conv) => new Lookup(typingPause, async (user) => !client.has("people") || (await findMembers(client, conv, user)).members.some((member) => member.user === user));
+export const membershipLookup = (client, conv) => new Lookup(typingPause, async (user) => (await findMembers(client, conv, user)).members.some((member) => member.user === user));
 /** Returns whether a text may mention someone by display name, so that the members' names should be loaded before it is sent. */
 export const mayMentionByName = (text) => /[@＠](?![a-z\d]+(?!\p{L}))\p{L}/u.test(text);
 /** Says whom the @all or @here in a text reaches, or why it reaches nobody. */
@@ -21,7 +21,7 @@ function reachOf({ edit, threadOnly, text: unsent }, audience, text, mention) {
     if (edit)
         return everyone !== structureOf(edit.message).everyone && { kind: "mentionNoEffect", mention };
     if (!mayNotifyAll(audience))
-        return audience.notifies && { kind: "mentionAdminsOnly", mention };
+        return !!(audience.info ?? audience.row?.role) && { kind: "mentionAdminsOnly", mention }; // once the role is known
     if (threadOnly)
         return { kind: "mentionInThread", mention };
     return !!unsent && (everyone === "all" ? { kind: "notifiesAll", count: sizeOf(audience) } : { kind: "notifiesOnline" });

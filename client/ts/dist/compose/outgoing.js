@@ -48,7 +48,7 @@ export async function saveEdit(client, draft, { text, mentions, preview, content
             await client.ready();
             if (draft.edit !== edit)
                 return;
-            await client.editMessage(draft.conv, edit.message.seq, { text, mentions, preview, ...(client.has("edit_content_type") && { content_type }) });
+            await client.editMessage(draft.conv, edit.message.seq, { text, mentions, preview, content_type });
             return update();
         }
         catch (error) {

@@ -54,9 +54,6 @@ export class CustomEmoji {
         if (cached.length)
             this.#changed();
     }
-    get #available() {
-        return !!this.client.welcome?.features?.includes("custom_emoji");
-    }
     async #readAll() {
         const all = [];
         try {
@@ -77,13 +74,13 @@ export class CustomEmoji {
         const { url, time = 0 } = this.#known.get(name) ?? {};
         if (Date.now() - time > lifetime) {
             this.#wanted.add(name);
-            if (this.#available)
+            if (this.client.welcome)
                 queueMicrotask(() => void this.#lookUp());
         }
         return url;
     }
     async #lookUp() {
-        if (!this.#available)
+        if (!this.client.welcome)
             return;
         const names = [...this.#wanted];
         const stamp = (name, time) => this.#known.set(name, { ...this.#known.get(name), time });

@@ -64,8 +64,7 @@ export class Favorites {
         const { client } = this;
         if (client.state.phase !== "online")
             return;
-        const { editProfile, has } = accountMay(client);
-        const shared = editProfile && has("messages");
+        const shared = accountMay(client).editProfile;
         const current = shared ? scoresOf((await client.http("GET", "/v1/settings")).settings.emoji) : this.#saved;
         const counted = this.#picks;
         const next = counted.reduce(withPick, current);

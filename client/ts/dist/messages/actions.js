@@ -31,9 +31,8 @@ export const hasReaction = (reactions, emoji) => reactions.some((one) => sameRea
 export async function toggleReaction(client, { conv, seq, amend }, own, emoji) {
     await requireConnection(client);
     const remove = hasReaction(own, emoji);
-    const { features } = client.welcome ?? (await client.ready());
     // A former member of an encrypted conversation can remove only their latest reaction.
-    const single = !features?.includes("multiple_reactions") || (isPrivate(conv) && amend && sameReaction(emoji, own.at(-1)));
+    const single = isPrivate(conv) && amend && sameReaction(emoji, own.at(-1));
     const { dup } = await (single ? client.react(conv, seq, remove ? "" : emoji) : client[remove ? "removeReaction" : "addReaction"](conv, seq, emoji));
     if (remove && !dup)
         amend?.({ type: "react", sender: client.user, target: seq, title: emoji });

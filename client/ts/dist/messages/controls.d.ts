@@ -1,7 +1,6 @@
 import type { Client } from "../client.js";
 import type { Poll, PollOption } from "../controls.js";
 import type { Button, NewPoll } from "../protocol.js";
-export { hasPolls } from "./has-polls.js";
 export declare const pollOptionsMax = 10;
 export declare const pollOptionLengthMax = 200;
 /** Returns the value of the user's click on a message, while that click is in the outbox. */

@@ -1,7 +1,6 @@
 import { structureOf } from "../message.js";
 import { perClient } from "../state/store.js";
 import { requireConnection } from "./connected.js";
-export { hasPolls } from "./has-polls.js";
 export const pollOptionsMax = 10;
 export const pollOptionLengthMax = 200;
 const repeatAfter = 2000; // ms
@@ -28,7 +27,7 @@ export async function pressButton(client, conv, seq, button, inline = false) {
     recent.add(key);
     setTimeout(() => recent.delete(key), repeatAfter);
     const click = { conv, target: seq, text: button.label, click: button.value };
-    return client.send(inline && client.has("inline_clicks") ? { ...click, inline } : { ...click, only: "thread" }).then(() => true, () => false);
+    return client.send(inline ? { ...click, inline } : { ...click, only: "thread" }).then(() => true, () => false);
 }
 /** Votes for an option, or withdraws the user's vote for it. */
 export async function toggleVote(client, conv, seq, { reaction, own }) {
@@ -36,7 +35,7 @@ export async function toggleVote(client, conv, seq, { reaction, own }) {
     await (own ? client.removeReaction(conv, seq, reaction) : client.addReaction(conv, seq, reaction));
 }
 /** Returns whether the user may close a poll. `moderates` says whether they may delete other users' messages. */
-export const mayClosePoll = (client, author, moderates) => author === client.user || (moderates && client.has("poll_moderation"));
+export const mayClosePoll = (client, author, moderates) => author === client.user || moderates;
 export const totalVotes = ({ options }) => options.reduce((sum, { votes }) => sum + votes, 0);
 /** Returns the fields that a form shows: those that the user has filled, and an empty one for the next option. */
 export function optionFields(typed) {

@@ -30,7 +30,7 @@ type DeviceStore = Pick<StringStore, "getItem" | "setItem">;
 export declare function deviceID(store: DeviceStore): Promise<string>;
 /**
  * Registers a device's push token, replacing its previous one. Call it whenever the app starts, a user signs in or the token changes. `caller`
- * is a client or a session. Options that the server or the kind of token does not support are omitted.
+ * is a client or a session. Options that the kind of token does not support are omitted.
  */
 export declare function registerPush(caller: Caller, device: string, { kind, token, locale, retract }: PushToken): Promise<void>;
 /** Stops a device's push notifications. `signOut` also tries this for the client's device, but does not report a failure. */

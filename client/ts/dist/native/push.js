@@ -25,12 +25,8 @@ export async function registerPush(caller, device, push) {
     if (/^Expo(nent)?PushToken\[/.test(token)) {
         throw new ChatError("invalid", "an Expo push token cannot be registered: use the token from getDevicePushTokenAsync");
     }
-    const path = pathOf(device);
     const options = kind === "apns" ? { topic, sandbox } : { channel, data_only: dataOnly };
-    const mustAsk = locale || shared || Object.values(options).some((value) => value !== undefined); // older nodes reject unknown fields
-    const server = mustAsk ? await caller.http("GET", path) : {};
-    const supported = { ...(server.app_options && options), ...(server.accepts_shared && { shared }) };
-    await caller.http("PUT", path, { kind, token, retract, locale: (server.locales && locale) || undefined, ...supported });
+    await caller.http("PUT", pathOf(device), { kind, token, retract, locale: locale || undefined, shared, ...options });
 }
 /** Stops a device's push notifications. `signOut` also tries this for the client's device, but does not report a failure. */
 export async function unregisterPush(caller, device) {

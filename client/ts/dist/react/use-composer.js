@@ -8,14 +8,13 @@ import { linkToPreview, previewLookup, shownPreview } from "../compose/link-prev
 import { charactersLeft, composeText, saveEdit } from "../compose/outgoing.js";
 import { sendDraft, showsTyping } from "../compose/send.js";
 import { begunMention } from "../compose/suggestions.js";
+import { isPrivate } from "../message.js";
 import { repliesOf } from "../timeline.js";
 import { isEditable } from "../messages/actions.js";
-import { hasPolls } from "../messages/has-polls.js";
 import { useChat } from "./provider.js";
 import { useFeature } from "./settings.js";
 import { useDraft } from "./use-draft.js";
 import { useGuests } from "./use-guests.js";
-import { useGrants } from "./use-grants.js";
 import { commandSuggestions, useAudience, useLookup, useMentionHints, useSuggestions } from "./use-mentions.js";
 import { usePermissions } from "./use-permissions.js";
 import { useThread } from "./use-timeline.js";
@@ -29,7 +28,6 @@ export function useComposer(conv, root = 0) {
     const [mentions, previews, markdown] = [useFeature("mentions"), useFeature("linkPreviews"), useFeature("markdown")];
     const [typing, edits] = [useFeature("typing"), useFeature("edit")];
     const polls = useFeature("polls");
-    const { has } = useGrants();
     const [input, setInput] = useState();
     const { typed, caret, sent, error } = input?.draft === draft ? input : {};
     // Deleted links are remembered until the field is empty, so that undo works.
@@ -95,7 +93,7 @@ export function useComposer(conv, root = 0) {
         charactersLeft: left,
         slowMs: (may.slowed && timeline.info?.slow_ms) || 0,
         canPost: may.post,
-        canPoll: polls && may.post && hasPolls(conv, has) && (timeline.info?.member_count ?? 0) > 2,
+        canPoll: polls && may.post && !isPrivate(conv) && (timeline.info?.member_count ?? 0) > 2,
         canSend: may.post && (left ?? 0) >= 0 && (!!text.trim() || (!edit && attachments.length > 0)),
     };
 }

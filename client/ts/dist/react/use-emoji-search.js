@@ -16,7 +16,7 @@ export function useEmojiSearch(conv, query) {
     const favorites = useQuickReactions(conv, Infinity);
     const [names, setNames] = useState();
     const [custom, setCustom] = useState([]);
-    const withCustom = client.has("custom_emoji") && !isPrivate(conv);
+    const withCustom = !isPrivate(conv);
     useEffect(() => {
         // The English keywords appear first, and remain if the translated ones do not load.
         loadEmoji(client).then(setNames, () => setNames(null)).then(() => loadEmoji(client, locale)).then(setNames, () => { });

@@ -7,7 +7,6 @@ import { debounce } from "../search/debounce.js";
 import { matcherOf } from "../search/people.js";
 import { peopleOf } from "../state/people.js";
 import { useChat, useConnection } from "./provider.js";
-import { useGrants } from "./use-grants.js";
 import { usePermissions } from "./use-permissions.js";
 import { useTimeline } from "./use-timeline.js";
 const pageRows = 60;
@@ -15,11 +14,11 @@ const rowsMax = 500; // the search finds the others
 const typingPause = 150; // ms
 /** Returns the members of a conversation who match a text. Without a connection, it searches those whom the device knows. */
 export function useMembers(conv, text = "") {
-    const [chat, { info }, may, grants] = [useChat(), useTimeline(conv), usePermissions(conv), useGrants()];
+    const [chat, { info }, may] = [useChat(), useTimeline(conv), usePermissions(conv)];
     const [limit, setLimit] = useState(pageRows);
     const [answer, setAnswer] = useState(); // null after a failure
     const query = text.trim();
-    const remote = useConnection().phase === "online" && grants.has("people") && (!!query || (info?.member_count ?? 0) > pageRows);
+    const remote = useConnection().phase === "online" && (!!query || (info?.member_count ?? 0) > pageRows);
     useEffect(() => {
         if (!remote)
             return setAnswer(undefined);

@@ -30,7 +30,7 @@ export function useLookup(lookup, question) {
 export function useAudience(conv, { info, row, messages, membership }, needed) {
     const chat = useChat();
     const people = peopleOf(chat);
-    const { has, guest } = useGrants();
+    const { guest } = useGrants();
     const groups = useUserGroups(true, needed ? writingMaxAge : undefined); // they must be known before the connection is lost
     const known = useMemo(() => ({ info, row, entries: [...membership, ...messages.flatMap(({ entry }) => entry ?? [])] }), [info, row, messages, membership]);
     const users = useMemo(() => (needed ? [...(isCrowded(known) ? recentSenders(known) : rosterOf(known).members)].sort().join() : ""), [known, needed]);
@@ -39,7 +39,7 @@ export function useAudience(conv, { info, row, messages, membership }, needed) {
         return () => stops.forEach((stop) => stop());
     }, [people, users]);
     const profiles = useSyncExternalStore(people.subscribe, () => (needed ? people.getSnapshot() : nobody), () => nobody);
-    return { ...known, conv, me: chat.user, notifies: has("notify"), groups, groupsHidden: guest && has("user_groups"), profile: (user) => profiles.get(user) };
+    return { ...known, conv, me: chat.user, groups, groupsHidden: guest, profile: (user) => profiles.get(user) };
 }
 /** Returns the members that the server has found. Until it responds, the earlier results that still match remain. */
 function useMemberSearch(conv, query) {
@@ -54,7 +54,7 @@ function useMemberSearch(conv, query) {
 export function useSuggestions(audience, query, everyone) {
     const format = useFormat();
     const open = query !== undefined;
-    const found = useMemberSearch(audience.conv, useGrants().has("people") && open && needsMemberSearch(audience) ? query : "");
+    const found = useMemberSearch(audience.conv, open && needsMemberSearch(audience) ? query : "");
     // The suggestions must not move with each new message.
     const [senders, setSenders] = useState();
     if (open !== !!senders)

@@ -57,7 +57,7 @@ function statusOf({ hits, before, partial, failure, ambiguous, unknown }, format
 export function usePeopleSearch(text, without = []) {
     const [chat, format, known, grants] = [useChat(), useFormat(), useKnownPeople(true), useGrants()];
     const [answer, setAnswer] = useState({ text: "", found: [] });
-    const wanted = grants.has("people") ? text.trim() : "";
+    const wanted = text.trim();
     useEffect(() => (wanted ? lookUpPeople(chat, wanted, undefined, (found) => setAnswer({ text: wanted, found })) : undefined), [chat, wanted]);
     const labels = useMemo(() => labelsFor([...known.values(), ...answer.found], format), [known, answer, format]);
     const directory = {

@@ -248,9 +248,7 @@ export class Sealed {
             const read = (user) => Promise.all([Memory.load(store, user), loadDevices(store, user)]);
             const early = expected ? read(expected) : undefined;
             early?.catch(() => { }); // avoid an unhandled rejection; it is awaited below
-            const { user, features } = this.client.welcome ?? (await this.client.ready());
-            if (!features?.includes("sealed"))
-                throw new Refusal("unsupported_version", "this server does not support encrypted conversations");
+            const { user } = this.client.welcome ?? (await this.client.ready());
             if (expected && user !== expected)
                 throw new Refusal("invalid", `the token belongs to ${user}, not to ${expected}`);
             const [memory, devices] = await (early ?? read(user));

@@ -13,7 +13,7 @@ export interface SearchScope {
     conv?: string;
     /** Searches these encrypted conversations on the device. */
     encrypted?: string[];
-    /** Adds the public channels that the user has not joined, if the server has the feature `search_public`. */
+    /** Adds the public channels that the user has not joined. */
     public?: boolean;
     /** The language of the user interface. */
     language?: string;

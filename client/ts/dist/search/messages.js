@@ -17,7 +17,7 @@ export async function searchMessages(client, query, scope, before) {
     const remote = async (typed) => (await findPeople(client, typed)).people.map(({ user, name = "", address = "" }) => ({ id: user, names: [name, address] }));
     const { text, unknown, ambiguous } = await resolveNames(finished(query), {
         places: scope.places.filter(({ id }) => isPrivate(id) === local),
-        people: async (name) => [...scope.people(), ...(local || !client.has("people") ? [] : await remote(name).catch(() => []))],
+        people: async (name) => [...scope.people(), ...(local ? [] : await remote(name).catch(() => []))],
     });
     if (ambiguous)
         return { hits: [], ambiguous };
@@ -25,7 +25,7 @@ export async function searchMessages(client, query, scope, before) {
     const options = { before, prefix: true, languages: languagesOf(text, scope.language) };
     const page = encrypted
         ? (await client.sealed()).search(text, { convs: encrypted, ...options })
-        : client.search(text, { conv: conv || unjoined, ...options, ...(scope.public && client.has("search_public") && { public: true }) });
+        : client.search(text, { conv: conv || unjoined, ...options, ...(scope.public && { public: true }) });
     if (!unknown || unjoined)
         return page;
     try {

@@ -1,4 +1,3 @@
-import type { Client } from "../client.js";
 import { type Outgoing } from "../message.js";
 import type { Entry, FeedRow, Info, Receipt } from "../protocol.js";
 import type { MessageLog } from "./log.js";
@@ -36,5 +35,5 @@ export interface DeliveryFacts {
 export declare function deliveryOf(seq: number, self: string, facts: DeliveryFacts): Delivery;
 /** Returns whether a row shows a message whose arrival on a device the server has not been told about. */
 export declare const owesDelivery: (row: FeedRow) => boolean;
-/** Returns the receipts after new entries. On a server without `keep_unread`, the author of a message has read up to it, and no receipt says so. */
-export declare function receiptsAfter(receipts: Receipts, entries: Entry[], client: Pick<Client, "user" | "has">, members: number): Receipts;
+/** Returns the receipts without those of the members whom new entries remove. */
+export declare function receiptsAfter(receipts: Receipts, entries: Entry[]): Receipts;

@@ -1,3 +1,4 @@
+// How far messages have come: from the outbox into the log, and from there to their readers.
 import { isImported } from "../message.js";
 import { isMessage } from "./entries.js";
 import { sizeOf } from "./membership.js";
@@ -64,13 +65,8 @@ export function deliveryOf(seq, self, facts) {
 }
 /** Returns whether a row shows a message whose arrival on a device the server has not been told about. */
 export const owesDelivery = (row) => (row.last?.seq ?? row.head) > Math.max(row.delivered, row.read) && row.role !== "none" && !row.deleted && sizeOf({ row }) <= receiptsMax;
-/** Returns the receipts after new entries. On a server without `keep_unread`, the author of a message has read up to it, and no receipt says so. */
-export function receiptsAfter(receipts, entries, client, members) {
-    const impliesReceipt = (entry) => isMessage(entry) && entry.sender !== client.user && !entry.only && !isAutomatic(entry);
-    const written = members > receiptsMax || client.has("keep_unread") ? [] : entries.filter(impliesReceipt);
+/** Returns the receipts without those of the members whom new entries remove. */
+export function receiptsAfter(receipts, entries) {
     const removed = entries.flatMap(({ type, changes = [] }) => (type === "member_removed" ? changes.map(({ user }) => user) : []));
-    if (!written.length && !removed.length)
-        return receipts;
-    const next = withReceipts(receipts, written.map(({ sender, seq }) => ({ user: sender, read: seq })));
-    return new Map([...next].filter(([user]) => !removed.includes(user)));
+    return removed.length ? new Map([...receipts].filter(([user]) => !removed.includes(user))) : receipts;
 }

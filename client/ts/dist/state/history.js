@@ -6,9 +6,8 @@ const membershipMax = 200; // entries of pages without a message that one result
 /** Reads one page with complete notes. `check` gets the entries as the server sent them. */
 export async function readPage(client, conv, query, check) {
     if (!client.welcome)
-        await client.ready(); // the server's features decide the view
-    const view = client.has("messages") ? (query.view ?? (client.has("notify") ? "timeline" : "messages")) : undefined;
-    const page = await client.history(conv, { limit: pageEntries, ...query, view });
+        await client.ready(); // the request must not time out before the first connection
+    const page = await client.history(conv, { limit: pageEntries, ...query, view: query.view ?? "timeline" });
     check?.(page.entries);
     const from = page.from ?? page.entries[0]?.seq ?? query.before ?? page.head + 1;
     const more = page.more && (!isBackward(query) || (from > 1 && from !== query.before));

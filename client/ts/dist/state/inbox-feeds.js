@@ -52,7 +52,7 @@ export class InboxFeeds {
         const wanted = [...active, ...idle.slice(0, Math.max(0, Math.min(idleMax, filtersMax - keys.length)))];
         const named = [...new Set(convs)].filter(isConvID);
         const tooMany = keys.length > filtersMax || named.length > (namedMax - 1) * convsMax;
-        if (this.whole || tooMany || wanted.some(({ key }) => key === unfiltered) || (client.welcome && !client.has("feed_filters")))
+        if (this.whole || tooMany || wanted.some(({ key }) => key === unfiltered))
             this.#followWhole();
         else if (client.welcome) {
             this.close((list, key) => !list.named && !wanted.some((one) => one.key === key));
@@ -61,7 +61,7 @@ export class InboxFeeds {
             this.#followNamed(named);
         }
         else
-            return; // the server's features are not known yet
+            return; // filtered lists start with the first connection
         this.#recent = wanted;
     }
     /** Returns the state to cache together with the rows. */

@@ -21,7 +21,7 @@ export type RowSettings = Pick<FeedRow, "pinned" | "archived" | "hidden" | "bloc
 export declare const isListed: (row: FeedRow) => boolean;
 /**
  * Returns the inbox of a client, or the part of it that matches a filter. Equal filters give the same object, which loads when it gets its
- * first subscriber. With the server feature `feed_filters` and up to eight filters, only the matching rows are downloaded.
+ * first subscriber. With up to eight filters, only the matching rows are downloaded.
  *
  * @example
  * ```ts

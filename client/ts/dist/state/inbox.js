@@ -7,7 +7,7 @@ export const isListed = (row) => isMember(row) && !row.hidden && (row.msg_no > 0
 const inboxesOf = /* @__PURE__ */ perClient(() => new Map());
 /**
  * Returns the inbox of a client, or the part of it that matches a filter. Equal filters give the same object, which loads when it gets its
- * first subscriber. With the server feature `feed_filters` and up to eight filters, only the matching rows are downloaded.
+ * first subscriber. With up to eight filters, only the matching rows are downloaded.
  *
  * @example
  * ```ts

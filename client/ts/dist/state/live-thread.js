@@ -94,8 +94,6 @@ export class LiveThread extends LiveTimeline {
     }
     /** `head` is the newest entry before the request. After a failure, the known state remains. */
     async #readState(head) {
-        if (!this.client.has("notify"))
-            return;
         const state = await threadState(this.client, this.id, this.of).catch(() => undefined);
         // Without a position, nothing becomes read.
         if (!state)

@@ -439,7 +439,7 @@ export class LiveTimeline extends Observable {
     }
     #take(entries) {
         this.quotes.apply(entries, this.me);
-        this.receipts = receiptsAfter(this.receipts, entries, this.client, this.size);
+        this.receipts = receiptsAfter(this.receipts, entries);
         this.log.append(entries);
         if (entries.some(({ sender }) => sender === this.me))
             this.reads.recount();

@@ -16,7 +16,7 @@ export class People {
     #scheduled = false;
     constructor(client) {
         this.client = client;
-        this.profiles = new Profiles({ caller: client, batches: () => !client.known || client.has("people"), storage: caches.get(client) });
+        this.profiles = new Profiles({ caller: client, storage: caches.get(client) });
     }
     /** Returns the tracked users by ID. The result is the same object until one of them changes. */
     getSnapshot = () => this.#store.snapshot;

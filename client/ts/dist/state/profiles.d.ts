@@ -8,8 +8,6 @@ export type KnownProfile = Omit<Profile, "user" | "unknown">;
 /** Where profiles come from and where they are kept. */
 export interface ProfileSource {
     caller: Caller;
-    /** Returns whether the server can return several profiles at once. */
-    batches(): boolean | undefined;
     storage?: Pick<Storage, "list" | "set" | "delete">;
     /** Called when a profile is added or replaced, or with undefined when it is dropped. */
     taken?(user: string, profile: KnownProfile | undefined): void;

@@ -138,7 +138,7 @@ export class Profiles extends Observable {
             return;
         this.#requests++;
         await Promise.resolve(); // the rest of the page is rendered first, and adds the users that it needs
-        const users = [...this.#wanted].slice(0, this.#source.batches() ? usersPerRequest : 1);
+        const users = [...this.#wanted].slice(0, usersPerRequest);
         for (const user of users)
             this.#wanted.delete(user);
         await this.#ask(users);

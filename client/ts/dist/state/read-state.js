@@ -71,7 +71,7 @@ export class ReadState {
     /** Stops counting a message as a mention or reply, although those before it stay unread. After a failure, the next call tries again. */
     markSeen(seq) {
         const { client, id } = this.timeline;
-        if (!client.has("seen_messages") || this.#sentAsSeen.has(seq))
+        if (this.#sentAsSeen.has(seq))
             return;
         this.#sentAsSeen.add(seq);
         client.request({ type: "mark_seen", conv: id, target: seq }).catch((error) => error.retry && this.#sentAsSeen.delete(seq));

@@ -24,7 +24,7 @@ export class UserGroups extends Observable {
         if (!this.#loading)
             onConnected(client, () => void this.refresh(0));
         this.#loading ??= Promise.resolve(cache?.get(key)).then((stored) => this.#take(stored));
-        if (client.state.phase !== "online" || !client.has("user_groups") || Date.now() - this.#askedAt < maxAge)
+        if (client.state.phase !== "online" || Date.now() - this.#askedAt < maxAge)
             return this.#loading;
         this.#askedAt = Date.now();
         const load = async () => this.#take(await listUserGroups(client)) && cache?.set(key, [...this.all.values()]);
