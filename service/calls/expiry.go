@@ -41,7 +41,7 @@ func (j Expiry) Run(ctx context.Context) {
 		}
 		return false, err
 	}
-	j.Host.Run(ctx, leaderjob.Job{Name: "expire_calls", Interval: expiryIdleInterval, Wake: soon, MinLevel: fsm.LevelOf(fsm.TagExpireCall), Step: step})
+	j.Host.Run(ctx, leaderjob.Job{Name: "expire_calls", Interval: expiryIdleInterval, Wake: soon, Step: step})
 }
 
 // expire proposes what is due in one Raft group. A call that fails does not keep the others waiting.

@@ -34,9 +34,6 @@ type Answer struct {
 
 // Offer connects the caller's seat to the call's host. The token is the caller's, which another host verifies for itself.
 func (s *Service) Offer(ctx context.Context, from *Caller, token string, offer Offer) (Answer, error) {
-	if err := s.checkLevel(); err != nil {
-		return Answer{}, err
-	}
 	if len(offer.SDP) > media.OfferBytesMax { // checked here too, because a host that cannot read a forwarded offer would lose the call
 		return Answer{}, chat.E("call", chat.TooLarge, fmt.Sprintf("the offer exceeds the limit of %d bytes", media.OfferBytesMax), nil)
 	}

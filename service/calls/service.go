@@ -84,9 +84,6 @@ type Join struct {
 
 // Join gives the caller a seat, and returns the call and the seat's number.
 func (s *Service) Join(ctx context.Context, from *Caller, req Join) (call *chat.Call, seat int, err error) {
-	if err := s.checkLevel(); err != nil {
-		return nil, 0, err
-	}
 	if s.host == nil {
 		return nil, 0, errDisabled()
 	}
@@ -136,9 +133,6 @@ func (s *Service) proposeJoin(ctx context.Context, who *auth.Principal, cmd conv
 
 // Leave frees the user's seat, or declines the call if seatID is zero. It works on a server that has calls turned off too.
 func (s *Service) Leave(ctx context.Context, user chat.UserID, id chat.ConvID, call chat.Seq, seatID chat.ClientID) error {
-	if err := s.checkLevel(); err != nil {
-		return err
-	}
 	ctx, cancel := context.WithTimeout(ctx, requestWait)
 	defer cancel()
 	_, err := propose(ctx, s.deps.Backend, id, conv.LeaveCall{Conv: id, User: user, Call: call, SeatID: seatID})
@@ -183,10 +177,6 @@ func (s *Service) Stats() Stats {
 		return Stats{}
 	}
 	return s.host.stats()
-}
-
-func (s *Service) checkLevel() error {
-	return s.deps.Backend.Level().Require(fsm.Level9, "call", "calling")
 }
 
 // propose waits for a command until the deadline of ctx, and returns its rejection as an error.

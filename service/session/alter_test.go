@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
 	"github.com/chatnode/chatnode/wire"
@@ -15,7 +14,6 @@ import (
 // closes it, although the live tail has it.
 func TestClosedChannelEndsSubscriptions(t *testing.T) {
 	c := sessiontest.New(t)
-	c.Do(t, fsm.RaiseLevel{To: fsm.Level2})
 	c.Must(t, conv.Create{Conv: "news", Kind: chat.Channel, Creator: "ann", Device: "d", ClientID: sessiontest.ID(1)})
 	open := func(id uint64, open bool) {
 		c.Must(t, conv.Alter{Conv: "news", Actor: "ann", Device: "d", ClientID: sessiontest.ID(id), Fields: chat.AlterOpen, Settings: chat.Settings{Open: open}})

@@ -44,7 +44,6 @@ func (b *slowFirstCheck) Propose(id chat.ConvID, cmd []byte, deadline time.Time,
 func TestCreationsAreCheckedConcurrentlyAndProposedInOrder(t *testing.T) {
 	t.Parallel()
 	c := sessiontest.New(t)
-	c.Must(t, fsm.RaiseLevel{To: fsm.LevelMax})
 	deps := c.Deps()
 	backend := &slowFirstCheck{Backend: deps.Backend, release: make(chan struct{})}
 	sessiontest.UseBackend(deps, backend)

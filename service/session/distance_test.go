@@ -47,7 +47,6 @@ func (b farBackend) Propose(id chat.ConvID, cmd []byte, deadline time.Time, done
 func TestRoundTripsAtDistance(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := sessiontest.New(t)
-		c.Must(t, fsm.RaiseLevel{To: fsm.LevelMax})
 		c.Must(t, user.Register{User: "gone"})
 		c.Must(t, user.DeleteUser{User: "gone"})
 		deps, cfg := c.Deps(), session.DefaultConfig()

@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
@@ -29,7 +28,6 @@ func TestEditDoesNotRevealHiddenMessage(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			c := sessiontest.New(t)
-			c.Must(t, fsm.RaiseLevel{To: fsm.Level3})
 			c.Must(t, fsmtest.Group("r", "ann", sessiontest.ID(1), chat.Change{User: "rejoined", Role: chat.Writer}))
 			secret := c.Say(t, "r", 2, "the secret").Seq
 			c.Members(t, "r", 3, chat.NoRole, "rejoined")
@@ -64,7 +62,6 @@ func TestEditDoesNotRevealHiddenMessage(t *testing.T) {
 func TestOpenSubscriptionFollowsChannelVisibility(t *testing.T) {
 	for _, live := range []bool{false, true} {
 		c := sessiontest.New(t)
-		c.Must(t, fsm.RaiseLevel{To: fsm.Level3})
 		c.Must(t, conv.Create{Conv: "r", Kind: chat.Channel, Creator: "ann", Device: "d", ClientID: sessiontest.ID(1)})
 		old := c.Say(t, "r", 2, "old").Seq
 		c.Members(t, "r", 3, chat.Writer, "new")

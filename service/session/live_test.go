@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
@@ -108,7 +107,6 @@ func TestLiveViewersAskTogether(t *testing.T) {
 	const viewers = 20
 	synctest.Test(t, func(t *testing.T) {
 		c := sessiontest.New(t)
-		c.Do(t, fsm.RaiseLevel{To: fsm.Level2})
 		c.Must(t, conv.Create{Conv: "r", Kind: chat.Channel, Creator: "ann", Device: "d", ClientID: sessiontest.ID(4000)})
 		c.Members(t, "r", 4001, chat.Writer, "bob")
 		deps := c.Deps()

@@ -10,7 +10,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
 	"github.com/chatnode/chatnode/wire"
@@ -60,19 +59,10 @@ func (l *life) cutShort(owed, got []chat.Seq) []chat.Seq {
 // TestSubscribeWhileMembershipChanges adds and removes a user, over and over, who
 // subscribes from random places, reads slowly or not, and is owed exactly what he may see.
 func TestSubscribeWhileMembershipChanges(t *testing.T) {
-	for _, level := range []fsm.Level{fsm.Level1, fsm.Level2} {
-		seed := rand.Uint64()
-		t.Run(fmt.Sprintf("level=%d,seed=%d", level, seed), func(t *testing.T) { membershipChanges(t, seed, level) })
-	}
-}
-
-func membershipChanges(t *testing.T, seed uint64, level fsm.Level) {
-	t.Helper()
+	seed := rand.Uint64()
+	t.Log("seed", seed)
 	rnd := rand.New(rand.NewPCG(seed, 2))
 	c := sessiontest.New(t)
-	if level > fsm.Level1 {
-		c.Do(t, fsm.RaiseLevel{To: level}) // the access of many is read at once
-	}
 	lives := map[chat.ConvID]*life{"join": {policy: chat.FromJoin}, "all": {policy: chat.AllHistory}}
 	for id, l := range lives {
 		l.head = c.Must(t, conv.Create{Conv: id, Kind: chat.Group, Policy: l.policy, Creator: "ann", Device: "d", ClientID: sessiontest.ID(1 << 40)}).Seq

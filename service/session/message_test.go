@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
 	"github.com/chatnode/chatnode/wire"
@@ -15,7 +14,6 @@ import (
 // later reads what has become of the messages.
 func TestMessagesChangeLive(t *testing.T) {
 	c := sessiontest.New(t)
-	c.Do(t, fsm.RaiseLevel{To: fsm.Level2})
 	c.Room(t, "a", "bob")
 	c.Say(t, "a", 1, "helo")
 	deps := c.Deps()
@@ -58,7 +56,6 @@ func TestMessagesChangeLive(t *testing.T) {
 // A message is edited before and after a member's removal. The former member gets neither text.
 func TestFormerMemberSeesNoText(t *testing.T) {
 	c := sessiontest.New(t)
-	c.Do(t, fsm.RaiseLevel{To: fsm.Level2})
 	c.Room(t, "a", "bob")
 	c.Say(t, "a", 1, "helo")
 	c.Say(t, "a", 2, "bye")
@@ -82,7 +79,6 @@ func TestFormerMemberSeesNoText(t *testing.T) {
 // TestDeletedConversationEnds: whoever has a conversation open hears at once that it is gone.
 func TestDeletedConversationEnds(t *testing.T) {
 	c := sessiontest.New(t)
-	c.Do(t, fsm.RaiseLevel{To: fsm.Level2})
 	c.Room(t, "a", "bob")
 	deps := c.Deps()
 	ann, bob := sessiontest.Login(t, sessiontest.Config(), deps, "ann", "phone"), sessiontest.Login(t, sessiontest.Config(), deps, "bob", "phone")

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/cpubudget"
 	"github.com/chatnode/chatnode/service/queries"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
@@ -70,7 +69,6 @@ func TestOverloadRejectsExcessReadsButNoSend(t *testing.T) {
 func TestOverloadMergesListUpdates(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := sessiontest.New(t)
-		c.Do(t, fsm.RaiseLevel{To: fsm.Level2})
 		c.Room(t, "r", "bob")
 		deps := c.Deps()
 		deps.CPU = overloadedBudget()

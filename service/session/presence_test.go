@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -35,7 +36,7 @@ func TestStrangerHearsNobodyWrite(t *testing.T) {
 	c.Room(t, "a", "bob")
 	held := &heldReads{Cluster: c, begun: make(chan struct{}, 1), released: make(chan struct{})}
 	deps := c.Deps()
-	deps.Backend = held
+	deps.Backend, deps.Accesses = held, session.NewAccesses(held)
 	writes := func(r wire.Reply) bool { return r.Type == wire.Typing }
 	bob, eve := sessiontest.Login(t, sessiontest.Config(), deps, "bob", "phone"), sessiontest.Login(t, sessiontest.Config(), deps, "eve", "phone")
 	for _, d := range []*sessiontest.Device{bob, eve} {

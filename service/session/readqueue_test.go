@@ -44,7 +44,7 @@ func dying(t *testing.T) *session.Deps {
 	c.Room(t, "r", "bob")
 	c.Room(t, "dead", "bob")
 	deps := c.Deps()
-	deps.Backend = leaderless{c}
+	deps.Backend, deps.Accesses = leaderless{c}, session.NewAccesses(leaderless{c})
 	return deps
 }
 
@@ -104,7 +104,7 @@ func TestReadsThatWaitHoldNobodyUp(t *testing.T) {
 func TestReconnectWithoutSomeLeaders(t *testing.T) {
 	c := sessiontest.New(t)
 	deps := c.Deps()
-	deps.Backend = leaderless{c}
+	deps.Backend, deps.Accesses = leaderless{c}, session.NewAccesses(leaderless{c})
 	cfg := sessiontest.Config()
 	cfg.ReadWait = 10 * time.Minute
 	var all []string

@@ -9,7 +9,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
@@ -37,15 +36,7 @@ func awaitReaders(t *testing.T, d *sessiontest.Device, want map[chat.UserID]chat
 // TestMarksOfOthers: who asks for them learns how far others have read, also what changes
 // while another node leads, and nobody else does.
 func TestMarksOfOthers(t *testing.T) {
-	for _, level := range []fsm.Level{fsm.Level2, fsm.Level8} {
-		t.Run(fmt.Sprint("level ", level), func(t *testing.T) { marksOfOthers(t, level) })
-	}
-}
-
-func marksOfOthers(t *testing.T, level fsm.Level) {
-	t.Helper()
 	c := sessiontest.New(t)
-	c.Do(t, fsm.RaiseLevel{To: level})
 	c.Room(t, "a", "bob", "cas", "dan")
 	c.Say(t, "a", 1, "hello")
 	deps := c.Deps()
@@ -77,7 +68,6 @@ func marksOfOthers(t *testing.T, level fsm.Level) {
 func TestSubscriptionTakesOneRead(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := sessiontest.New(t)
-		c.Do(t, fsm.RaiseLevel{To: fsm.Level8})
 		c.Room(t, "a", "bob")
 		c.Must(t, conv.Create{Conv: "crowded", Kind: chat.Channel, Policy: chat.AllHistory, Creator: "ann", Device: "d", ClientID: sessiontest.ID(10)})
 		for i := range 100 {
@@ -114,7 +104,6 @@ func (noOwnReads) Read(context.Context, []byte) ([]byte, error) {
 func TestCrowdSharesItsFirstRead(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := sessiontest.New(t)
-		c.Do(t, fsm.RaiseLevel{To: fsm.Level8})
 		c.Room(t, "r", "bob")
 		deps := c.Deps()
 		sessiontest.UseBackend(deps, noOwnReads{c})

@@ -227,9 +227,6 @@ func (s *Session) Receive(frame []byte, now time.Time) {
 		if err != nil || req.Type() != wire.Ping { // counting pings from idle clients would hide a high error ratio
 			s.meter().Received()
 		}
-		if err == nil {
-			err = writes.CheckLevel(s.deps.Backend.Level(), req)
-		}
 		switch {
 		case err == nil && !allowed:
 			s.failSend(req, retryafter.Error(chat.RateLimited,

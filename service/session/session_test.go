@@ -14,8 +14,6 @@ import (
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
-	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
 	"github.com/chatnode/chatnode/wire"
@@ -203,9 +201,7 @@ func TestUnansweredSendsAreChained(t *testing.T) {
 	d := sessiontest.Login(t, sessiontest.Config(), c.Deps(), "bob", "d")
 	var after []chat.ClientID
 	c.Refuse(func(cmd []byte) error {
-		_, body, _ := fsm.Split(cmd)
-		v, err := conv.ReadAppend(body)
-		if err == nil {
+		if v, ok := sessiontest.ReadSend(cmd); ok {
 			after = append(after, v.After)
 		}
 		return nil
@@ -260,8 +256,8 @@ func TestDirect(t *testing.T) {
 		t.Errorf("the first message got %+v, want an ack of seq 2 in d~ann~bob", r)
 	}
 	d.Send(fmt.Sprintf(`{"type":"send","ref":2,"to":"bob","id":%q,"text":"hi"}`, sessiontest.ID(2)))
-	if r := d.Answer(2); r.Code != chat.Invalid {
-		t.Errorf("a message to oneself got %+v, want invalid", r)
+	if r := d.Answer(2); r.Code != chat.OK || r.Conv != "d~bob~bob" {
+		t.Errorf("a message to oneself got %+v, want an ack in d~bob~bob", r)
 	}
 }
 

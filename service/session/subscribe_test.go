@@ -12,7 +12,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
@@ -33,17 +32,7 @@ func awaitSeqs(t *testing.T, d *sessiontest.Device, conv chat.ConvID, first, las
 }
 
 func TestSubscribe(t *testing.T) {
-	for _, level := range []fsm.Level{fsm.Level1, fsm.Level2} {
-		t.Run(fmt.Sprint("level ", level), func(t *testing.T) { subscribeFromAnywhere(t, level) })
-	}
-}
-
-func subscribeFromAnywhere(t *testing.T, level fsm.Level) {
-	t.Helper()
 	c := sessiontest.New(t)
-	if level > fsm.Level1 {
-		c.Do(t, fsm.RaiseLevel{To: level}) // the access of many is read at once
-	}
 	c.Room(t, "r", "bob")
 	for i := range uint64(4) {
 		c.Say(t, "r", i, "before")

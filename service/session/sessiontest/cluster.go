@@ -62,13 +62,15 @@ type proposal struct {
 	done func(fsm.Result, error)
 }
 
-// New starts a cluster that is stopped when the test finishes.
+// New starts a cluster at the latest feature level. It is stopped when the test finishes.
 func New(tb testing.TB) *Cluster {
 	tb.Helper()
 	c := &Cluster{
 		shards: Map(tb), store: fsmtest.NewStore(), timeMS: 1_760_000_000_000, watch: make(map[int]func()), node: "n1",
 		wake: make(chan struct{}, 1), done: make(chan struct{}),
 	}
+	setup := fsmtest.Log{Machine: fsm.New(group, conv.New(), user.New()), Store: c.store}
+	setup.Must(tb, c.timeMS, fsm.RaiseLevel{To: fsm.LevelMax})
 	c.Bus = fanout.NewBus(func(chat.ConvID) bool { return c.leader() == "n1" })
 	c.Moves = fanout.NewMoves(c)
 	c.Moves.SendUpdates(c.readLed)

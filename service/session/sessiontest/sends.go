@@ -26,14 +26,20 @@ func (f CheckFunc) Check(ctx context.Context, m *writes.Candidate) (writes.Verdi
 	return f(ctx, m)
 }
 
+// ReadSend decodes the command of a message. It returns false for any other command.
+func ReadSend(cmd []byte) (conv.AppendView, bool) {
+	tag, body, _ := fsm.Split(cmd)
+	v, _ := conv.ReadAppend(body) // it decodes every field, but then rejects those of later levels than the first
+	return v, tag.Base() == fsm.TagAppend
+}
+
 // Astray answers the messages with these texts with an error and keeps the attempts.
 func (c *Cluster) Astray(err error, texts ...string) (attempts func() [][]byte) {
 	var kept [][]byte // under the cluster's lock, as Refuse's function runs
 	c.Refuse(func(cmd []byte) error {
-		_, body, _ := fsm.Split(cmd)
-		v, bad := conv.ReadAppend(body)
+		v, ok := ReadSend(cmd)
 		for _, text := range texts {
-			if bad == nil && string(v.Text) == text {
+			if ok && string(v.Text) == text {
 				kept = append(kept, cmd)
 				return err
 			}
