@@ -12,8 +12,6 @@ import (
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
-	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/internal/geotag"
 	"github.com/chatnode/chatnode/internal/origin"
 	"github.com/chatnode/chatnode/service/account"
@@ -205,9 +203,6 @@ func TestRejectedAccountRequestsChangeNothing(t *testing.T) {
 func TestStoredAvatarIsServedWithoutLocation(t *testing.T) {
 	t.Parallel()
 	s, accounts := newHouse(t)
-	if _, err := s.deps.Backend.(*log).log.Apply(fsmtest.Epoch, fsm.RaiseLevel{To: fsm.LevelMax}); err != nil {
-		t.Fatal(err)
-	}
 	photo, err := os.ReadFile("../client/testdata/location/photo.jpg")
 	if err != nil {
 		t.Fatal(err)

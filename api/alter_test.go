@@ -5,24 +5,13 @@ import (
 	"testing"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 )
-
-// raised is a server of a cluster of level 2.
-func raised(t *testing.T) (*Server, func(user string) string) {
-	t.Helper()
-	s, l, token := newServer(t, nil)
-	if _, err := l.log.Apply(fsmtest.Epoch, fsm.RaiseLevel{To: fsm.Level2}); err != nil {
-		t.Fatal(err)
-	}
-	return s, token
-}
 
 // A channel that is open is read by everybody and written to by its members, who come by
 // invitations.
 func TestOpenChannelAndInvitation(t *testing.T) {
-	s, token := raised(t)
+	s, _, token := newServer(t, nil)
 	ann, eve, cas := newCaller(t, s, token("ann")), newCaller(t, s, token("auth0|eve")), newCaller(t, s, token("cas"))
 	ann.do("POST", "/v1/conversations", `{"conv":"news","kind":"channel"}`).want(t, 201, "")
 	eve.do("GET", "/v1/conversations/news/entries", "").want(t, 404, chat.NotFound)

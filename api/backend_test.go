@@ -44,7 +44,9 @@ type log struct {
 func newLog(tb testing.TB) *log {
 	tb.Helper()
 	rows := fsmtest.NewStore()
-	return &log{shards: sessiontest.Map(tb), rows: rows, log: fsmtest.Log{Machine: fsm.New(1, conv.New()), Store: rows}, tails: map[chat.ConvID]map[*tail]bool{}}
+	l := &log{shards: sessiontest.Map(tb), rows: rows, log: fsmtest.Log{Machine: fsm.New(1, conv.New()), Store: rows}, tails: map[chat.ConvID]map[*tail]bool{}}
+	l.log.Must(tb, fsmtest.Epoch, fsm.RaiseLevel{To: fsm.LevelMax})
+	return l
 }
 
 func (l *log) Level() fsm.Level {

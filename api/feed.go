@@ -15,7 +15,6 @@ import (
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/service/convlist"
 	"github.com/chatnode/chatnode/service/fanout"
-	"github.com/chatnode/chatnode/service/writes"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
@@ -155,8 +154,5 @@ func (s *Server) changeRow(c *call) error {
 		return err
 	}
 	req.Head().Conv = c.conv
-	if err := writes.CheckLevel(s.deps.Backend.Level(), req); err != nil {
-		return err
-	}
 	return c.reply(s.propose(c, req))
 }

@@ -5,16 +5,11 @@ import (
 	"testing"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
-	"github.com/chatnode/chatnode/fsm/fsmtest"
 )
 
 func TestFeed(t *testing.T) {
-	s, l, token := newServer(t, nil)
+	s, _, token := newServer(t, nil)
 	ann, bob := newCaller(t, s, token("ann")), newCaller(t, s, token("bob"))
-	if _, err := l.log.Apply(fsmtest.Epoch, fsm.RaiseLevel{To: fsm.Level2}); err != nil {
-		t.Fatal(err)
-	}
 	ann.do("POST", "/v1/conversations", group).want(t, 201, "")
 	ann.do("POST", "/v1/conversations/room/messages", `{"text":"x"}`).want(t, 201, "")
 	got := bob.do("GET", "/v1/feed?first=1&entries=1&limit=5", "").want(t, 200, "")

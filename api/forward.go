@@ -5,7 +5,6 @@ import (
 	"context"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/service/writes"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -15,7 +14,7 @@ func (s *Server) preview(c *call) error {
 	if err != nil {
 		return err
 	}
-	if err := s.validate(req); err != nil {
+	if err := req.Check(); err != nil {
 		return err
 	}
 	return c.reply(timed(c, func(ctx context.Context) (*wire.Reply, error) {
@@ -28,6 +27,6 @@ func (s *Server) reactions(c *call) error {
 	q := &c.query
 	req := &wire.ReactionsRequest{Header: wire.Header{Conv: c.conv}, Target: c.seq, Text: q.Get("text"), Place: q.Get("page")}
 	req.Limit = q.number("limit", 1, chat.ReactorsMax)
-	q.err = cmp.Or(q.err, writes.CheckLevel(s.deps.Backend.Level(), req), req.Check())
+	q.err = cmp.Or(q.err, req.Check())
 	return c.reply(c.fetch(req))
 }

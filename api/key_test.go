@@ -5,15 +5,10 @@ import (
 	"testing"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
-	"github.com/chatnode/chatnode/fsm/fsmtest"
 )
 
 func TestIdempotencyKeyNeedsNoParticularVersion(t *testing.T) {
-	s, l, token := newServer(t, nil)
-	if _, err := l.log.Apply(fsmtest.Epoch, fsm.RaiseLevel{To: fsm.Level6}); err != nil {
-		t.Fatal(err)
-	}
+	s, _, token := newServer(t, nil)
 	ann := newCaller(t, s, token("ann"))
 	ann.do("POST", "/v1/conversations", group, headerIdempotency, "9b2f6c1e-53d7-4a80-b1c4-7e0d2a6f8c35").want(t, 201, "") // version 4
 	for _, r := range []struct{ method, path, body string }{

@@ -9,7 +9,7 @@ func (s *Server) keys(c *call) error {
 	if err != nil {
 		return err
 	}
-	if err := s.validate(req); err != nil {
+	if err := req.Check(); err != nil {
 		return err
 	}
 	return c.reply(c.fetch(req))

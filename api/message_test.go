@@ -10,7 +10,7 @@ import (
 
 // TestMessages does what people do to messages, and reads what comes of it.
 func TestMessages(t *testing.T) {
-	s, token := raised(t)
+	s, _, token := newServer(t, nil)
 	ann, bob, eve := newCaller(t, s, token("ann")), newCaller(t, s, token("bob")), newCaller(t, s, token("eve"))
 	ann.do("POST", "/v1/conversations", `{"conv":"room","kind":"group","policy":"all","members":[{"user":"bob","role":"writer"}]}`).want(t, 201, "")
 	const messages = "/v1/conversations/room/messages"
@@ -42,7 +42,7 @@ func TestMessages(t *testing.T) {
 
 // TestThreadsAndPins answers an answer, and pins what began it.
 func TestThreadsAndPins(t *testing.T) {
-	s, token := raised(t)
+	s, _, token := newServer(t, nil)
 	ann, bob := newCaller(t, s, token("ann")), newCaller(t, s, token("bob"))
 	ann.do("POST", "/v1/conversations", `{"conv":"room","kind":"group","members":[{"user":"bob","role":"writer"}]}`).want(t, 201, "")
 	const messages = "/v1/conversations/room/messages"
@@ -85,7 +85,7 @@ func TestThreadsAndPins(t *testing.T) {
 
 // TestAttachments sends a picture without a word: the service keeps its name and where it is.
 func TestAttachments(t *testing.T) {
-	s, token := raised(t)
+	s, _, token := newServer(t, nil)
 	ann := newCaller(t, s, token("ann"))
 	ann.do("POST", "/v1/conversations", `{"conv":"room","kind":"group"}`).want(t, 201, "")
 	const messages = "/v1/conversations/room/messages"
@@ -103,7 +103,7 @@ func TestAttachments(t *testing.T) {
 
 // TestSlowMode: a writer waits from one message to the next, and an admin does not.
 func TestSlowMode(t *testing.T) {
-	s, token := raised(t)
+	s, _, token := newServer(t, nil)
 	ann, bob := newCaller(t, s, token("ann")), newCaller(t, s, token("bob"))
 	ann.do("POST", "/v1/conversations", `{"conv":"room","kind":"group","members":[{"user":"bob","role":"writer"}]}`).want(t, 201, "")
 	ann.do("PATCH", "/v1/conversations/room", `{"slow_ms":90000000}`, headerIdempotency, key()).want(t, 400, chat.Invalid)
@@ -124,6 +124,7 @@ func TestSlowMode(t *testing.T) {
 		t.Errorf("bob's feed is %s", got.raw)
 	}
 	bob.do("POST", messages, `{"text":"two"}`).want(t, 201, "")
+	bob.do("POST", "/v1/marks", `{"marks":[{"conv":"room","read":8}]}`).want(t, 204, "")
 	if got := bob.do("GET", "/v1/feed", "").want(t, 200, ""); strings.Contains(got.raw, `"mention`) {
 		t.Errorf("bob has read all, and his feed is %s", got.raw)
 	}

@@ -8,8 +8,6 @@ import (
 	"github.com/getkin/kin-openapi/openapi3"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
-	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/internal/testkit/conform"
 )
 
@@ -33,10 +31,7 @@ func TestDocumentRefusesWhatIsRefused(t *testing.T) {
 
 // TestDocumentPromisesWhatIsSent: an info has all that the document says of it.
 func TestDocumentPromisesWhatIsSent(t *testing.T) {
-	s, l, token := newServer(t, nil)
-	if _, err := l.log.Apply(fsmtest.Epoch, fsm.RaiseLevel{To: fsm.LevelMax}); err != nil {
-		t.Fatal(err)
-	}
+	s, _, token := newServer(t, nil)
 	ann := newCaller(t, s, token("ann"))
 	ann.do("POST", "/v1/conversations", `{"conv":"room","kind":"channel"}`).want(t, 201, "")
 	ann.do("PATCH", "/v1/conversations/room", `{"title":"Room","topic":"all","avatar":"x","open":true,"retention_ms":86400000,"slow_ms":1000,"post":"admins"}`,

@@ -1,7 +1,6 @@
 package api
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"math/rand/v2"
@@ -12,7 +11,6 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/service/queries"
-	"github.com/chatnode/chatnode/service/writes"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -67,7 +65,6 @@ func (s *Server) view(name string) handler {
 		} else if q.Has("view") && q.Get("view") != name {
 			q.fault("view", name)
 		}
-		q.err = cmp.Or(q.err, writes.CheckLevel(s.deps.Backend.Level(), req))
 		return c.page(c.fetch(req))
 	}
 }

@@ -45,16 +45,16 @@ func (s *Server) conversationRoutes() {
 	s.route("DELETE", convPath, authz.Frame(wire.Delete), s.write(wire.Delete))
 	s.route("POST", convPath+"/members", authz.Frame(wire.Members), s.write(wire.Members))
 	s.route("POST", convPath+"/keys", authz.Frame(wire.Key), s.write(wire.Key))
-	s.route(getHead, convPath+"/invitations", authz.Frame(wire.Invite), s.withModeration(s.inviteLinks), "user")
+	s.route(getHead, convPath+"/invitations", authz.Frame(wire.Invite), s.inviteLinks, "user")
 	s.route("POST", convPath+"/invitations", authz.Frame(wire.Invite), s.write(wire.Invite))
-	s.route("DELETE", convPath+"/invitations/:invitation", authz.Frame(wire.Invite), s.withModeration(s.revokeInviteLink))
+	s.route("DELETE", convPath+"/invitations/:invitation", authz.Frame(wire.Invite), s.revokeInviteLink)
 	s.route("POST", convPath+"/accept", authz.Frame(wire.Accept), s.write(wire.Accept))
 	s.route("POST", joinPath, authz.Manage(authz.Denied), s.write(wire.Accept))
-	s.route("PUT", convPath+"/bans/:user", authz.Manage(authz.Denied), s.withModeration(s.restrict(true, false)))
-	s.route("DELETE", convPath+"/bans/:user", authz.Manage(authz.Denied), s.withModeration(s.restrict(true, true)))
-	s.route("PUT", convPath+"/restrictions/:user", authz.Manage(authz.Denied), s.withModeration(s.restrict(false, false)))
-	s.route("DELETE", convPath+"/restrictions/:user", authz.Manage(authz.Denied), s.withModeration(s.restrict(false, true)))
-	s.route(getHead, convPath+"/restrictions", authz.Read(authz.Reads), s.withModeration(s.restrictions), "user", "after")
+	s.route("PUT", convPath+"/bans/:user", authz.Manage(authz.Denied), s.restrict(true, false))
+	s.route("DELETE", convPath+"/bans/:user", authz.Manage(authz.Denied), s.restrict(true, true))
+	s.route("PUT", convPath+"/restrictions/:user", authz.Manage(authz.Denied), s.restrict(false, false))
+	s.route("DELETE", convPath+"/restrictions/:user", authz.Manage(authz.Denied), s.restrict(false, true))
+	s.route(getHead, convPath+"/restrictions", authz.Read(authz.Reads), s.restrictions, "user", "after")
 	s.route("POST", convPath+"/erase", authz.Manage(authz.Denied), withBody(s.eraseAll))
 	s.route("POST", convPath+"/incoming", authz.Manage(authz.Denied).And(auth.Send), withSecret(withBody(s.createIncoming))) // the URL sends messages
 	s.route("POST", convPath+"/incoming/:webhook/takeover", authz.Manage(authz.Denied).And(auth.Send), s.takeOverIncoming)
@@ -62,8 +62,8 @@ func (s *Server) conversationRoutes() {
 	s.route(getHead, convPath+"/incoming", authz.Manage(authz.Denied), s.listIncoming)
 	s.route("DELETE", convPath+"/incoming/:webhook", authz.Manage(authz.Denied), s.revokeIncoming)
 	s.custom("POST", incomingRoute, authz.Anyone, s.steps(s.postIncoming))
-	s.custom(getHead, convPath+"/picture", authz.Frame(wire.Info), s.withCookie(s.withPictures(s.convPicture), "v"))
-	s.route("PUT DELETE", convPath+"/picture", authz.Frame(wire.Alter), s.withPictures(s.setConvPicture))
+	s.custom(getHead, convPath+"/picture", authz.Frame(wire.Info), s.withCookie(s.convPicture, "v"))
+	s.route("PUT DELETE", convPath+"/picture", authz.Frame(wire.Alter), s.setConvPicture)
 }
 
 func (s *Server) messageRoutes() {
@@ -176,7 +176,7 @@ func (s *Server) accountRoutes() {
 	s.route("PUT", "/v1/profile/data", authz.Profile(authz.Allowed), withBody(s.setProfileData))
 	s.route("PUT", "/v1/profile/commands", authz.Profile(authz.Allowed), withBody(s.setCommands))
 	s.route("PUT", "/v1/profile/status", authz.Profile(authz.Allowed), withBody(s.setStatus))
-	s.route("PUT DELETE", "/v1/profile/picture", authz.Profile(authz.Allowed), s.withPictures(s.setOwnPicture))
+	s.route("PUT DELETE", "/v1/profile/picture", authz.Profile(authz.Allowed), s.setOwnPicture)
 	s.route(getHead, "/v1/do-not-disturb", authz.Read(authz.Allowed), s.doNotDisturb)
 	s.route("PUT", "/v1/do-not-disturb", authz.Profile(authz.Allowed), withBody(s.setDoNotDisturb))
 	s.route(getHead, "/v1/email-notices", authz.Read(authz.Allowed), s.emailNotices)
@@ -204,7 +204,7 @@ func (s *Server) peopleRoutes() {
 	s.route(getHead, "/v1/user-groups/:handle", authz.Read(authz.Denied), s.userGroup)
 	s.route(getHead, convPath+"/user-groups/:handle", authz.Read(authz.Denied), s.userGroupReach)
 	s.route("POST", "/v1/email/invitation", authz.Frame(wire.Invite), withBody(s.mailInvitation))
-	s.custom(getHead, "/v1/users/:user/picture", authz.Read(authz.Filtered), s.withCookie(s.withPictures(s.userPicture), "v"))
+	s.custom(getHead, "/v1/users/:user/picture", authz.Read(authz.Filtered), s.withCookie(s.userPicture, "v"))
 }
 
 // ssoRoutes declares the single sign-on routes. Those that providers call accept unknown query parameters, because providers add their own.

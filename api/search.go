@@ -21,7 +21,7 @@ func (q *query) search() *wire.SearchRequest {
 func (s *Server) search(c *call) error {
 	q := &c.query
 	req := q.search()
-	query, err := queries.SearchQuery(req, &c.who, s.deps.Backend.Level())
+	query, err := queries.SearchQuery(req, &c.who)
 	if q.err != nil || err != nil {
 		return cmp.Or(q.err, err)
 	}
@@ -51,7 +51,7 @@ func (c *call) find(query search.Query, place string) error {
 func (s *Server) mentions(c *call) error {
 	req := c.query.search()
 	req.Mentioned = true
-	query, err := queries.SearchQuery(req, &c.who, s.deps.Backend.Level())
+	query, err := queries.SearchQuery(req, &c.who)
 	if err := cmp.Or(c.query.err, req.Check(), err); err != nil {
 		return err
 	}

@@ -33,7 +33,7 @@ func (s *Server) markRead(request wire.Type) func(*call) error {
 // so they need no Idempotency-Key.
 func (s *Server) ownThread(c *call, req wire.Request) error {
 	req.Head().Conv = c.conv
-	if err := s.validate(req); err != nil {
+	if err := req.Check(); err != nil {
 		return err
 	}
 	if req.Type() == wire.Thread {

@@ -20,8 +20,7 @@ type Attachment struct {
 	Height    uint64 `json:"height,omitempty"`    // height of an image or video, in pixels
 	Alt       string `json:"alt,omitempty"`       // alternative text for screen readers
 
-	// The following fields require feature level 3. If File is set, the server fills in Type, Size, SHA256 and
-	// Preview.
+	// If File is set, the server fills in Type, Size, SHA256 and Preview.
 	File       string `json:"file,omitempty"`        // ID of a file that was uploaded to this conversation (a lowercase UUID)
 	Blur       string `json:"blur,omitempty"`        // placeholder to show while the image loads: a base64 ThumbHash
 	Preview    uint64 `json:"preview,omitempty"`     // size of the preview image in bytes; 0 if there is none

@@ -20,7 +20,6 @@ func (p Permission) Valid() bool { return p == "" || p == PermitAdmins || p == P
 
 // Permissions holds the settings of a group conversation or channel that restrict what its members may do. They apply to
 // every member, regardless of when and how the member joined. In an update, a field that is not set is left unchanged.
-// Permissions require feature level 4.
 //
 // They are separate from [Settings], whose fields are fixed by released formats.
 type Permissions struct {
@@ -28,7 +27,6 @@ type Permissions struct {
 	Invite   Permission `json:"invite,omitempty"`   // who may add members and create invite links; admins by default
 	Everyone Permission `json:"everyone,omitempty"` // who may use @all and @here; see [MayAddressEveryone] for the default
 
-	// These permissions require feature level 6.
 	PinMessages Permission `json:"pin_messages,omitempty"` // who may pin and unpin messages; admins by default
 	SetTopic    Permission `json:"set_topic,omitempty"`    // who may change the topic; admins by default
 }

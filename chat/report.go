@@ -27,7 +27,7 @@ type Report struct {
 	Truncated   bool         `json:"truncated,omitempty"`    // Text has only the first [ReportTextRunesMax] characters
 	Attachments []Attachment `json:"attachments,omitempty"`  // the files themselves are not copied, and are deleted with the reported message
 
-	// These fields of the message's [Structure] are copied from feature level 5.
+	// These fields of the message's [Structure] are missing from reports that were made below feature level 5.
 	Data     Data           `json:"data,omitempty"`     // the custom data
 	Preview  *LinkPreview   `json:"preview,omitempty"`  // the link preview
 	Mentions []UserID       `json:"mentions,omitempty"` // the mentioned users

@@ -169,7 +169,6 @@ type Info struct {
 	Root        Hash          // Merkle root of the first Head entries
 	Role        Role          // the caller's role
 
-	// These fields require feature level 4.
 	Permissions Permissions // what the members may do
 	Listed      bool        // the channel is in the channel directory, so any user can join it
 	NonMember   bool        // the caller reads a public channel without being a member

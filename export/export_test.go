@@ -276,3 +276,14 @@ func TestMalformedSettings(t *testing.T) {
 		t.Errorf("want UTF-8 that contains both settings as strings, got %.1500q", file)
 	}
 }
+
+// An earlier release marked a user's export that it wrote during an upgrade.
+func TestIncompleteExportIsReported(t *testing.T) {
+	_, bob := talked(t).both()
+	header, rest, _ := strings.Cut(string(bob), "\n")
+	for row, want := range map[string]bool{"": false, `{"type":"row","kind":"incomplete","value":"upgrade_in_progress"}` + "\n": true} {
+		if got, err := export.Verify(bytes.NewReader(resealed(header + "\n" + row + rest))); err != nil || got.Incomplete != want {
+			t.Errorf("Verify = %+v, %v, want incomplete %v", got, err, want)
+		}
+	}
+}

@@ -72,7 +72,7 @@ type Summary struct {
 	Erased  uint64 `json:"erased"`        // number of entries whose text was deleted
 	SHA256  string `json:"sha256"`        // checksum of all lines except the last, in hexadecimal
 
-	// Incomplete means that a node of an older release served part of a user's export. Reports may be missing, and so may
+	// Incomplete means that an earlier release wrote a user's export during an upgrade. Reports may be missing, and so may
 	// messages in conversations that the user was never a member of.
 	Incomplete bool `json:"incomplete,omitempty"`
 

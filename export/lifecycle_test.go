@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
-	"math"
 	"regexp"
 	"slices"
 	"strings"
@@ -16,16 +15,12 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/export"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
-	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/internal/testkit/wait"
-	"github.com/chatnode/chatnode/service/account"
-	"github.com/chatnode/chatnode/service/account/accounttest"
 	"github.com/chatnode/chatnode/service/erasure"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/leaderjob"
@@ -113,13 +108,13 @@ func (c *cluster) stored() (markers []string, kinds map[fsm.RowKind]bool) {
 	return markers, kinds
 }
 
-// erase runs the erasure jobs as on a cluster with the given feature level, until the condition holds. It returns their log.
-func (c *cluster) erase(level fsm.Level, what string, done func(failed bool) bool) string {
+// erase runs the erasure jobs until the condition holds. It returns their log.
+func (c *cluster) erase(what string, done func(failed bool) bool) string {
 	c.t.Helper()
 	var log strings.Builder
 	var failed atomic.Bool
 	host := leaderjob.Host{
-		Level: func() fsm.Level { return level }, Led: func() []shard.GroupID { return []shard.GroupID{1} },
+		Level: c.store.Level, Led: func() []shard.GroupID { return []shard.GroupID{1} },
 		View: c.store.View, Logger: slog.New(slog.NewTextHandler(&log, nil)),
 		Propose: func(_ shard.GroupID, cmd []byte, done func(fsm.Result, error)) {
 			c.store.Propose("", cmd, time.Time{}, done)
@@ -139,56 +134,54 @@ func (c *cluster) erase(level fsm.Level, what string, done func(failed bool) boo
 }
 
 func TestPersonalDataIsExportedAndErased(t *testing.T) {
-	for _, level := range []fsm.Level{fsm.Level4, fsm.Level5} {
-		synctest.Test(t, func(t *testing.T) {
-			c := newCluster(t)
-			c.plant()
-			var file bytes.Buffer
-			if _, err := c.User(t.Context(), &file, lee); err != nil {
-				t.Fatal(err)
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
+		c.plant()
+		var file bytes.Buffer
+		if _, err := c.User(t.Context(), &file, lee); err != nil {
+			t.Fatal(err)
+		}
+		verified(t, file.Bytes(), "4 entries, 0 erased, half-done of 2, outside of 2, reports of 3, tea of 4")
+		markers, planted := c.stored()
+		for _, text := range append(markers, `"Sales"`, `"support"`, `"picture"`, `"time_ms":420000`, `"role":"writer"`, "👍") {
+			if has := strings.Contains(file.String(), text); has == strings.HasPrefix(text, "hidden") {
+				t.Errorf("the export contains %s: %v\n%s", text, has, &file)
 			}
-			verified(t, file.Bytes(), "4 entries, 0 erased, half-done of 2, outside of 2, reports of 3, tea of 4")
-			markers, planted := c.stored()
-			for _, text := range append(markers, `"Sales"`, `"support"`, `"picture"`, `"time_ms":420000`, `"role":"writer"`, "👍") {
-				if has := strings.Contains(file.String(), text); has == strings.HasPrefix(text, "hidden") {
-					t.Errorf("the export contains %s: %v\n%s", text, has, &file)
-				}
-			}
+		}
 
-			if err := c.Accounts.Erase(t.Context(), lee); err != nil {
-				t.Fatal(err)
-			}
-			erased := func(bool) bool {
-				known, _ := c.Accounts.Known(t.Context(), lee)
-				return known.Erasure == user.Erased
-			}
-			log := c.erase(level, "only the unfinished import is left", func(failed bool) bool {
-				markers, _ := c.stored()
-				return failed && slices.Equal(markers, []string{"mineImp"})
-			})
-			if !strings.Contains(log, "conversation half-done") || erased(true) {
-				t.Errorf("the blocked erasure is done, or does not name the conversation: %s", log)
-			}
-			c.do(conv.Import{Conv: "half-done", Source: "s", After: 2, Last: true})
-			c.erase(level, "the erasure is done", erased)
-			c.do(conv.AsApp("outside", fsmtest.Send("outside", lee, c.id(), "mineLater")))
-			time.Sleep(time.Second)
-			c.do(user.EraseAccount{User: lee})
-			c.erase(level, "the second erasure is done", erased)
-			markers, left := c.stored()
-			if err := c.store.Verify(); err != nil || len(markers) > 0 {
-				t.Errorf("level %d: %q are left after the erasure, and Verify = %v", level, markers, err)
-			}
-			for _, k := range fsm.RowKinds {
-				if k.Export.Handler != "" && !planted[k] {
-					t.Errorf("plant a row of the kind %#02x %#02x", k.Area, k.Kind)
-				}
-				if k.Erasure.Handler != "" && k.Area != fsm.AreaConv && left[k] {
-					t.Errorf("a row of the kind %#02x %#02x is left", k.Area, k.Kind)
-				}
-			}
+		if err := c.Accounts.Erase(t.Context(), lee); err != nil {
+			t.Fatal(err)
+		}
+		erased := func(bool) bool {
+			known, _ := c.Accounts.Known(t.Context(), lee)
+			return known.Erasure == user.Erased
+		}
+		log := c.erase("only the unfinished import is left", func(failed bool) bool {
+			markers, _ := c.stored()
+			return failed && slices.Equal(markers, []string{"mineImp"})
 		})
-	}
+		if !strings.Contains(log, "conversation half-done") || erased(true) {
+			t.Errorf("the blocked erasure is done, or does not name the conversation: %s", log)
+		}
+		c.do(conv.Import{Conv: "half-done", Source: "s", After: 2, Last: true})
+		c.erase("the erasure is done", erased)
+		c.do(conv.AsApp("outside", fsmtest.Send("outside", lee, c.id(), "mineLater")))
+		time.Sleep(time.Second)
+		c.do(user.EraseAccount{User: lee})
+		c.erase("the second erasure is done", erased)
+		markers, left := c.stored()
+		if err := c.store.Verify(); err != nil || len(markers) > 0 {
+			t.Errorf("%q are left after the erasure, and Verify = %v", markers, err)
+		}
+		for _, k := range fsm.RowKinds {
+			if k.Export.Handler != "" && !planted[k] {
+				t.Errorf("plant a row of the kind %#02x %#02x", k.Area, k.Kind)
+			}
+			if k.Erasure.Handler != "" && k.Area != fsm.AreaConv && left[k] {
+				t.Errorf("a row of the kind %#02x %#02x is left", k.Area, k.Kind)
+			}
+		}
+	})
 }
 
 // countingReader counts the bytes of the responses.
@@ -222,7 +215,7 @@ func TestExportSkipsTheMessagesOfOthers(t *testing.T) {
 			return file.String(), r.bytes
 		}
 		want, scanned := run()
-		c.erase(fsm.Level5, "both segments are indexed", func(bool) bool {
+		c.erase("both segments are indexed", func(bool) bool {
 			next, _ := c.Accounts.NextSent(t.Context(), "tea", "nobody", 0)
 			return next.From > 2*rows.SegmentEntries
 		})
@@ -230,30 +223,4 @@ func TestExportSkipsTheMessagesOfOthers(t *testing.T) {
 			t.Errorf("with the index, the export read %d instead of %d bytes, and is\n%s\nwant\n%s", read, scanned, got, want)
 		}
 	})
-}
-
-// olderLeader cannot search by authorship.
-type olderLeader struct{ *accounttest.Store }
-
-func (s olderLeader) ReadEach(ctx context.Context, parts []router.GroupRead, limit time.Duration) error {
-	if unknown, _ := (reads.ErasureQuery{User: lee, SinceMS: math.MaxInt64, Authors: true}).Request(); bytes.Equal(parts[0].Request, unknown) {
-		return router.ErrOlder
-	}
-	return s.Store.ReadEach(ctx, parts, limit)
-}
-
-func TestExportSaysThatItIsIncomplete(t *testing.T) {
-	c := newCluster(t)
-	c.plant()
-	for older, store := range map[bool]account.Store{false: c.store, true: olderLeader{c.store}} {
-		c.Accounts = account.New(account.Deps{Store: store, Now: time.Now, Log: slog.New(slog.DiscardHandler)})
-		var file bytes.Buffer
-		written, err := c.User(t.Context(), &file, lee)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if read, err := export.Verify(&file); err != nil || read.Entries == 0 || read.Incomplete != older || written.Incomplete != older {
-			t.Errorf("older leader: %v; wrote %+v and read %+v, %v", older, written, read, err)
-		}
-	}
 }

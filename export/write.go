@@ -97,14 +97,11 @@ func (c *Cluster) User(ctx context.Context, to io.Writer, u chat.UserID) (Summar
 	for _, other := range others {
 		data.add(kindOtherAccount, otherAccountValue{other, otherAccountNote(other)})
 	}
-	if data.incomplete {
-		data.rows = append(data.rows, incompleteRow)
-	}
 	if len(data.convs)+len(data.rows) == 0 {
 		return Summary{}, chat.E(op, chat.NotFound, "no data was found for this user: run 'chatnode user list' to see the user IDs", nil)
 	}
 	w := c.begin(to, Header{User: u})
-	w.Incomplete, w.OtherAccounts = data.incomplete, others
+	w.OtherAccounts = others
 	for _, r := range data.rows {
 		w.write(line(r))
 	}

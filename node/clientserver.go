@@ -83,13 +83,12 @@ func (n *base) startClientServer(ctx context.Context, client net.Listener, feeds
 	n.startAccounts(n.sessions)
 	sender := writes.NewSender(writes.SenderDeps{
 		Backend: b, Files: n.uploads.service, Previews: previews, Privacy: n.cfg.Private.rules(),
-		LinksRegister: n.accounts.InvitesNewUsers,
-		CheckInviter:  n.accounts.CheckLinkRequest,
-		Identities:    n.identities(),
-		Reports:       writes.NewReports(b, chat.ConvID(n.cfg.Reports.Conv)),
-		BeforeSend:    n.startBeforeSend(),
-		Pairs:         writes.NewPairs(b),
-		UserGroups:    usergroup.NewExpander(b, b.RoundTrip()),
+		CheckInviter: n.accounts.CheckLinkRequest,
+		Identities:   n.identities(),
+		Reports:      writes.NewReports(b, chat.ConvID(n.cfg.Reports.Conv)),
+		BeforeSend:   n.startBeforeSend(),
+		Pairs:        writes.NewPairs(b),
+		UserGroups:   usergroup.NewExpander(b, b.RoundTrip()),
 
 		CheckRecipients: n.accounts.CheckRecipients,
 	})

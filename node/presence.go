@@ -34,7 +34,7 @@ func (n *base) startPresence() {
 
 // openPresence starts the presence tracker, and the presence tables of the Raft groups that this node leads.
 func (n *Node) openPresence() {
-	storage := presence.Storage{Level: n.agent.Level, View: n.leaderJobs().View, Propose: n.router.Propose, Logger: n.log}
+	storage := presence.Storage{View: n.leaderJobs().View, Propose: n.router.Propose, Logger: n.log}
 	n.presenceOwners = presence.NewOwners(n.cfg.Presence.Config(), presence.OwnersDeps{
 		Clock: n.clock,
 		Leads: n.host.IsLeader, Facts: storage.Facts, Save: storage.Save, Arrived: n.arrivals.Of,

@@ -116,7 +116,7 @@ func (n *Node) openReplication(listener net.Listener) (_, _ net.Listener, err er
 		return nil, nil, err
 	}
 	n.background("backfill", (&jobs.Backfill{Host: n.leaderJobs(), ReserveName: n.keepName}).Run)
-	purge := jobs.Purge{Clock: n.clock, Within: n.cfg.Storage.EraseWithin, Level: n.agent.Level, Replicas: n.host, Logs: n.stores.Logs, Logger: n.log}
+	purge := jobs.Purge{Clock: n.clock, Within: n.cfg.Storage.EraseWithin, Replicas: n.host, Logs: n.stores.Logs, Logger: n.log}
 	n.background("purge", purge.Run)
 	n.background("retention", jobs.Retention{Host: n.leaderJobs(), EraseWithin: n.cfg.Storage.EraseWithin}.Run)
 	n.background("forget requests", jobs.ForgetRequests{Host: n.leaderJobs()}.Run)

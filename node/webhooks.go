@@ -3,7 +3,6 @@ package node
 import (
 	"log/slog"
 
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/node/reload"
 	"github.com/chatnode/chatnode/service/beforesend"
 	"github.com/chatnode/chatnode/service/incoming"
@@ -24,12 +23,12 @@ func loadBeforeSend(c BeforeSend, webhook *beforesend.Webhook, watcher *reload.W
 
 // checkBeforeSend returns an error if the secrets of the before-send webhook cannot be used.
 func (c Config) checkBeforeSend() error {
-	return loadBeforeSend(c.BeforeSend, beforesend.New(c.BeforeSend, nil, nil, nil, slog.Default()), reload.NewWatcher(slog.Default()))
+	return loadBeforeSend(c.BeforeSend, beforesend.New(c.BeforeSend, nil, nil, slog.Default()), reload.NewWatcher(slog.Default()))
 }
 
 // openBeforeSend creates the before-send webhook. It runs before the process reports its status, which includes the webhook's settings.
 func (n *base) openBeforeSend() error {
-	n.beforeSend = beforesend.New(n.cfg.BeforeSend, func() fsm.Level { return n.router.Level() }, n.how.Machine.Network, n.clock, n.log)
+	n.beforeSend = beforesend.New(n.cfg.BeforeSend, n.how.Machine.Network, n.clock, n.log)
 	return loadBeforeSend(n.cfg.BeforeSend, n.beforeSend, n.reloader)
 }
 

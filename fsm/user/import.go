@@ -5,7 +5,6 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
-	"github.com/chatnode/chatnode/wire"
 	"github.com/chatnode/chatnode/wire/imports"
 )
 
@@ -14,8 +13,6 @@ const kindOrigin byte = 0x24
 
 // kindOriginHash precedes the [OriginHash] of an alias, or of the origin of a deleted account. It requires feature level 5.
 const kindOriginHash byte = 0x30
-
-const aboutOrigin byte = 78
 
 // AliasesMax limits the aliases of an account. An operator may map all former employees to one account.
 const AliasesMax = 10_000
@@ -70,17 +67,6 @@ func (in *change) importAccount(c ImportAccount) (fsm.Result, error) {
 	}
 	return in.put(kindProfile, "", c.Profile, nil, 1)
 }
-
-// OriginQuery asks for the origin of an imported account.
-type OriginQuery struct{ User chat.UserID }
-
-// Request encodes the query.
-func (q OriginQuery) Request() ([]byte, error) {
-	return request(aboutOrigin, string(q.User), wire.Linearizable, "")
-}
-
-// Decode decodes the response, which is "" if the account was not imported.
-func (OriginQuery) Decode(b []byte) (string, error) { return string(b), nil }
 
 // OriginHash returns what remains of [ImportAccount.Origin] when the account is deleted. It is also the name of a handle, which lets an
 // import recognize the person under another user ID.

@@ -142,7 +142,7 @@ func (w *watched) note(key, val []byte) {
 	}
 	kind := key[kindAt]
 	if w.record != nil && w.revokes(kind, key, val) {
-		w.record.Add(w.index, binary.BigEndian.Uint64(key[placeAt:]), kind == kindAccount)
+		w.record.Add(w.index, binary.BigEndian.Uint64(key[placeAt:]))
 	}
 	if w.watcher == nil {
 		return

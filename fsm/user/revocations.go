@@ -8,19 +8,6 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// RevocationsQuery asks a Raft group for a Raft log index after which none of its accounts has been disabled or deleted. As long as the
-// response stays the same, the caller does not have to check individual users again. The response can also change without a revocation,
-// for example after a leader change. From feature level 5, [RevokedQuery] replaces this query.
-type RevocationsQuery struct{}
-
-// Request encodes the query.
-func (RevocationsQuery) Request() ([]byte, error) {
-	return request(aboutRevocations, "", wire.Leader, "")
-}
-
-// Decode decodes the response.
-func (RevocationsQuery) Decode(b []byte) (uint64, error) { return readCount(b) }
-
 // RevokedMax is the number of revocations that a replica remembers, and the maximum number of users in a [Revoked].
 const RevokedMax = 1024
 
@@ -62,23 +49,19 @@ func (q RevokedQuery) Request() ([]byte, error) {
 // Decode decodes the response.
 func (RevokedQuery) Decode(b []byte) (Revoked, error) { return fsm.Read[Revoked](b) }
 
-// IsRevocationsRead reports whether an encoded read request is a [RevocationsQuery] or a [RevokedQuery].
-// [Answer] does not serve them, because the responses are not stored.
+// IsRevocationsRead reports whether an encoded read request is a [RevokedQuery].
+// [Answer] does not serve it, because the responses are not stored.
 func IsRevocationsRead(req []byte) bool {
 	h, _, err := fsm.CutReadHeader(req)
-	return err == nil && h.Kind == fsm.QueryUser && (h.Options[0] == aboutRevocations || h.Options[0] == aboutRevoked)
+	return err == nil && h.Kind == fsm.QueryUser && h.Options[0] == aboutRevoked
 }
 
 // AnswerRevocations executes a request for which [IsRevocationsRead] is true, and appends the response to dst. viewIndex is the last Raft
 // log index that reads can see.
 func AnswerRevocations(dst []byte, record RevocationRecord, viewIndex uint64, req []byte) ([]byte, error) {
-	h, rest, err := fsm.CutReadHeader(req)
+	_, rest, err := fsm.CutReadHeader(req)
 	if err != nil {
 		return dst, err
-	}
-	if h.Options[0] == aboutRevocations {
-		// A revocation is recorded before reads can see it. Until they can, report the view's own index, so that the response changes again.
-		return fsm.AppendUint(dst, 1, min(viewIndex, record.LastAccount())), nil
 	}
 	since, err := fsm.Read[Position](rest)
 	if err != nil {
@@ -90,14 +73,12 @@ func AnswerRevocations(dst []byte, record RevocationRecord, viewIndex uint64, re
 // RevocationRecord holds a replica's recent revocations in memory. It learns of each one before reads can see it, and never influences a
 // decision of the state machine.
 type RevocationRecord interface {
-	// Add records that the user with the given [shard.Hash] loses a session or an API key, or all credentials if `account` is true.
-	Add(index, user uint64, account bool)
+	// Add records that the user with the given [shard.Hash] loses a session, an API key or all credentials.
+	Add(index, user uint64)
 	// Forget starts a new record, because any user may have lost a credential up to the index.
 	Forget(index uint64)
 	// Between returns the revocations after a position, up to and including an index.
 	Between(since Position, index uint64) Revoked
-	// LastAccount returns the last index at which an account may have been disabled or deleted.
-	LastAccount() uint64
 }
 
 // Track returns a Machine that adds its revocations to a record.

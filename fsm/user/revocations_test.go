@@ -15,19 +15,13 @@ import (
 // notedUsers is a [user.RevocationRecord] that holds the revocations of one command.
 type notedUsers struct {
 	user.RevocationRecord
-	sessions, accounts []uint64
-	forgotten          bool
+	users     []uint64
+	forgotten bool
 }
 
 func (n *notedUsers) Forget(uint64) { n.forgotten = true }
 
-func (n *notedUsers) Add(_, hash uint64, account bool) {
-	if account {
-		n.accounts = append(n.accounts, hash)
-	} else {
-		n.sessions = append(n.sessions, hash)
-	}
-}
+func (n *notedUsers) Add(_, hash uint64) { n.users = append(n.users, hash) }
 
 // expectRevocations returns a function to call after a command, which fails the test if the command revoked a credential without
 // recording it. [log.next] calls it, so all tests of this package check that the record is complete.
@@ -44,10 +38,14 @@ func (l *log) expectRevocations(c fsm.Command) (check func()) {
 		ended := slices.ContainsFunc(before.Sessions, func(old user.Session) bool {
 			return !slices.ContainsFunc(after.Sessions, func(s user.Session) bool { return s.Device == old.Device && s.Epoch == old.Epoch })
 		})
-		if noted := slices.Contains(l.noted.sessions, shard.Hash(string(u))); noted != ended {
+		blocked := after.Flags&(user.Disabled|user.Deleted) != 0
+		converted := (after.Flags^before.Flags)&user.Guest != 0
+		relinked := after.Linked.Identity != before.Linked.Identity || after.AsksFactorAfterSSO() != before.AsksFactorAfterSSO()
+		noted, byAccount := slices.Contains(l.noted.users, shard.Hash(string(u))), blocked || converted || relinked
+		if noted != ended && (ended || !byAccount) {
 			l.t.Errorf("%T%+v ended a session: %v, but recorded a revocation: %v", c, c, ended, noted)
 		}
-		if after.Flags&^before.Flags&(user.Disabled|user.Deleted) != 0 && !slices.Contains(l.noted.accounts, shard.Hash(string(u))) {
+		if after.Flags&^before.Flags&(user.Disabled|user.Deleted) != 0 && !noted {
 			l.t.Errorf("%T%+v disabled or deleted the account, but did not record it", c, c)
 		}
 	}

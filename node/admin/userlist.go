@@ -14,7 +14,6 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/service/account/usersearch"
 	"github.com/chatnode/chatnode/service/channels"
 )
@@ -38,11 +37,6 @@ func (a *admin) userPage(r *http.Request) (any, error) {
 	q, err := accountsQueryOf(r)
 	if err != nil {
 		return nil, err
-	}
-	if q.Filter == usersearch.Unlinked { // an older node would find nobody
-		if err := a.Router.Level().Require(fsm.Level9, opListUsers, "the filter unlinked"); err != nil {
-			return nil, err
-		}
 	}
 	caller := callerOf(r)
 	q.Addresses = caller.Admin || caller.IsApp()

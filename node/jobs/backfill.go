@@ -29,7 +29,7 @@ type Backfill struct {
 // Run performs the backfill until ctx is canceled.
 func (b *Backfill) Run(ctx context.Context) {
 	b.done, b.reserved = map[shard.GroupID]bool{}, map[chat.UserID]struct{}{}
-	b.Host.Run(ctx, leaderjob.Job{Name: "backfill", Interval: time.Second, MinLevel: fsm.Level2, Step: b.step})
+	b.Host.Run(ctx, leaderjob.Job{Name: "backfill", Interval: time.Second, Step: b.step})
 }
 
 // step creates the feed rows of a Raft group's next conversations, after reserving the names of their members.
@@ -39,9 +39,6 @@ func (b *Backfill) step(ctx context.Context, g shard.GroupID) (more bool, err er
 	}
 	var users map[chat.UserID]struct{}
 	err = b.Host.Read(g, func(r fsm.Reader) error {
-		if level, err := fsm.ReadLevel(r, uint32(g)); err != nil || level < fsm.Level2 { // a Raft group is raised after the cluster
-			return err
-		}
 		complete, err := rows.HasFeeds(r, uint32(g))
 		if err != nil || complete {
 			b.done[g] = err == nil

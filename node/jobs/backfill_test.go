@@ -31,7 +31,7 @@ func (view) Close() error { return nil }
 func hostOf(t *testing.T, logs map[shard.GroupID]*fsmtest.Log, before func(shard.GroupID, fsm.Command) error) leaderjob.Host {
 	t.Helper()
 	return leaderjob.Host{
-		Level: func() fsm.Level { return fsm.Level2 }, Logger: slog.New(slog.DiscardHandler),
+		Level: func() fsm.Level { return fsm.LevelMax }, Logger: slog.New(slog.DiscardHandler),
 		Led:  func() []shard.GroupID { return append(slices.Sorted(maps.Keys(logs)), shard.Meta) },
 		View: func(g shard.GroupID) (fsm.View, error) { return view{logs[g].Store}, nil },
 		Propose: func(g shard.GroupID, cmd []byte, done func(fsm.Result, error)) {
@@ -49,7 +49,7 @@ func hostOf(t *testing.T, logs map[shard.GroupID]*fsmtest.Log, before func(shard
 	}
 }
 
-// TestBackfill checks that the job waits for the Raft group's feature level, retries after a failure, and stops when it is done.
+// TestBackfill checks that the job completes a Raft group of feature level 1, retries after a failure, and stops when it is done.
 func TestBackfill(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const group, convs = 1, 400
@@ -64,7 +64,7 @@ func TestBackfill(t *testing.T) {
 			Host: hostOf(t, map[shard.GroupID]*fsmtest.Log{group: &l}, func(shard.GroupID, fsm.Command) error { proposed++; return nil }),
 			ReserveName: func(u chat.UserID, done func(error)) {
 				if reserved[u]++; reserved[u] == 1 {
-					done(chat.E("reserve", chat.Busy, "the user's Raft group has not been upgraded yet", nil))
+					done(chat.E("reserve", chat.Busy, "the user's Raft group is overloaded", nil))
 					return
 				}
 				done(nil)
@@ -76,11 +76,7 @@ func TestBackfill(t *testing.T) {
 			defer cancel()
 			b.Run(ctx)
 		}
-		run()
-		if proposed != 0 || failures != 0 {
-			t.Errorf("%d commands and %d failures while the Raft group is at level 1", proposed, failures)
-		}
-		l.Must(t, fsmtest.Epoch, fsm.RaiseLevel{To: fsm.Level2})
+		l.Must(t, fsmtest.Epoch, fsm.RaiseLevel{To: fsm.LevelMax})
 		run()
 		if has, err := rows.HasFeeds(l.Store, group); !has || err != nil {
 			t.Errorf("the group has feeds after %d commands: %v, %v", proposed, has, err)

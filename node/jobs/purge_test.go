@@ -10,7 +10,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
 )
@@ -75,16 +74,14 @@ func (l logs) Purge() error { return l() }
 // lags is waited for until three quarters, and the logs go first.
 func TestPurge(t *testing.T) {
 	for _, tt := range []struct {
-		name  string
-		level fsm.Level
-		disk  disk
-		want  string
+		name string
+		disk disk
+		want string
 	}{
-		{"level 1", fsm.Level1, disk{}, ""},
-		{"nothing erased", fsm.Level2, disk{}, "0h logs, 12h logs, 24h logs"},
-		{"one that lags", fsm.Level2, disk{erased: true, lagging: 2}, "0h logs, 12h cut 1 behind 7, 12h logs, 12h tables of 1 up to 7, " +
+		{"nothing erased", disk{}, "0h logs, 12h logs, 24h logs"},
+		{"one that lags", disk{erased: true, lagging: 2}, "0h logs, 12h cut 1 behind 7, 12h logs, 12h tables of 1 up to 7, " +
 			"18h cut 2 behind 9, 18h logs, 18h tables of 2 up to 9"},
-		{"no space for logs until the evening", fsm.Level2, disk{erased: true, full: 20},
+		{"no space for logs until the evening", disk{erased: true, full: 20},
 			"20h cut 1 behind 7, 20h cut 2 behind 9, 20h logs, 20h tables of 1 up to 7, 20h tables of 2 up to 9"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
@@ -97,7 +94,7 @@ func TestPurge(t *testing.T) {
 					}
 				}
 				p := Purge{
-					Within: 24 * time.Hour, Level: func() fsm.Level { return tt.level }, Replicas: d,
+					Within: 24 * time.Hour, Replicas: d,
 					Logs: logs(d.purgeLogs), Logger: slog.New(slog.DiscardHandler),
 				}
 				ctx, cancel := context.WithTimeout(t.Context(), 25*time.Hour)
@@ -116,7 +113,7 @@ func TestPurgeAfterRestart(t *testing.T) {
 	for age, want := range map[time.Duration]string{time.Hour: "[]", 12 * time.Hour: "[1h29m59s]", 14 * time.Hour: "[0s]", 30 * time.Hour: "[0s]"} {
 		synctest.Test(t, func(t *testing.T) {
 			d := &disk{began: time.Now(), waiting: map[shard.GroupID]store.Erasures{1: {Waiting: 1, Oldest: time.Now().Add(-age), Index: 7}}}
-			p := Purge{Within: 24 * time.Hour, Level: func() fsm.Level { return fsm.Level2 }, Replicas: d, Logs: logs(d.purgeLogs)}
+			p := Purge{Within: 24 * time.Hour, Replicas: d, Logs: logs(d.purgeLogs)}
 			ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
 			defer cancel()
 			p.Run(ctx)

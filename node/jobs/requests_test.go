@@ -20,7 +20,7 @@ func TestForgetRequests(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		store := fsmtest.NewStore()
 		l := &fsmtest.Log{Machine: fsm.New(1, user.New()), Store: store}
-		l.Must(t, 1, fsm.RaiseLevel{To: fsm.Level5})
+		l.Must(t, 1, fsm.RaiseLevel{To: fsm.LevelMax})
 		before, nowMS := store.Len(), time.Now().UnixMilli()
 		for i := range 2500 { // each command changes nothing itself, and the job needs several steps
 			cmd := fsm.Encode(nil, user.EndSession{User: chat.UserID(fmt.Sprint("user", i)), Device: "phone"})
@@ -29,7 +29,7 @@ func TestForgetRequests(t *testing.T) {
 		remembered, failed := store.Len(), false
 		host := hostOf(t, map[shard.GroupID]*fsmtest.Log{1: l}, nil)
 		host.Clock = clockstep.New()
-		host.Level = func() fsm.Level { return fsm.Level5 }
+		host.Level = func() fsm.Level { return fsm.LevelMax }
 		host.Propose = func(_ shard.GroupID, cmd []byte, done func(fsm.Result, error)) {
 			if !failed {
 				failed = true

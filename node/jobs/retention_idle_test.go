@@ -36,9 +36,9 @@ type retaining struct {
 func newRetaining(t *testing.T) *retaining {
 	t.Helper()
 	r := &retaining{Replica: storetest.NewReplica(t, 1, conv.New()), t: t, clock: clockstep.New()}
-	r.do(fsm.RaiseLevel{To: fsm.Level5})
+	r.do(fsm.RaiseLevel{To: fsm.LevelMax})
 	host := leaderjob.Host{
-		Level: func() fsm.Level { return fsm.Level5 }, Logger: slog.New(slog.DiscardHandler), Clock: r.clock,
+		Level: func() fsm.Level { return fsm.LevelMax }, Logger: slog.New(slog.DiscardHandler), Clock: r.clock,
 		View: func(shard.GroupID) (fsm.View, error) { return r.View(), nil },
 		Led: func() []shard.GroupID {
 			if r.follows.Load() {

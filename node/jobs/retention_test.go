@@ -23,7 +23,7 @@ func TestTrimInTurns(t *testing.T) {
 		logs := map[shard.GroupID]*fsmtest.Log{}
 		for g, messages := range map[shard.GroupID]uint64{1: 3*conv.TrimMax - 10, 2: 5} {
 			l := &fsmtest.Log{Machine: fsm.New(uint32(g), conv.New()), Store: fsmtest.NewStore()}
-			l.Must(t, fsmtest.Epoch, fsm.RaiseLevel{To: fsm.Level2})
+			l.Must(t, fsmtest.Epoch, fsm.RaiseLevel{To: fsm.LevelMax})
 			l.Must(t, fsmtest.Epoch, fsmtest.Group("g", "ann", fsmtest.ID(fsmtest.Epoch, 0)))
 			for i := range messages {
 				l.Must(t, fsmtest.Epoch, fsmtest.Send("g", "ann", fsmtest.ID(fsmtest.Epoch, i+1), "hello"))
@@ -66,7 +66,7 @@ func (v unreadable) Get(key []byte) ([]byte, bool, error) {
 func TestFailingConversationDoesNotBlockRetention(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := &fsmtest.Log{Machine: fsm.New(1, conv.New()), Store: fsmtest.NewStore()}
-		l.Must(t, fsmtest.Epoch, fsm.RaiseLevel{To: fsm.Level2})
+		l.Must(t, fsmtest.Epoch, fsm.RaiseLevel{To: fsm.LevelMax})
 		for i, id := range []chat.ConvID{"1-unreadable", "2-rejected", "3-healthy"} { // in the order in which the job finds them
 			l.Must(t, fsmtest.Epoch, fsmtest.Group(id, "ann", fsmtest.ID(fsmtest.Epoch, uint64(2*i))))
 			l.Must(t, fsmtest.Epoch, conv.Delete{Conv: id, Actor: "ann", Device: "phone", ClientID: fsmtest.ID(fsmtest.Epoch, uint64(2*i+1))})

@@ -15,7 +15,7 @@
 //	N3  A user name that has been used with an externally issued token cannot be registered. A name that has only received messages can still
 //	    be registered.
 //	N4  An invitation to a conversation creates at most as many accounts as it has uses.
-//	N5  At feature level 3 or later, a user who registers a name cannot read anything that was shared with that name
+//	N5  A user who registers a name cannot read anything that was shared with that name
 //	    before.
 //	N6  Only an identity provider can disable, demote or delete the last enabled administrator.
 //	N7  Until an administrator adopts it, an account that was registered with an invitation accepts no token that an application has signed.

@@ -385,13 +385,6 @@ func TestSecondFactorPolicyIsLoadedBeforeOutage(t *testing.T) {
 	})
 }
 
-func TestSecondFactorNeedsLevel7(t *testing.T) {
-	p := &protected{house: openAt(t, fsm.Level6, account.Open)}
-	ann := p.holds("ann's session", p.register("ann").Token, chat.OK)
-	p.ok(p.login("123456"))
-	p.fails(chat.ReasonUpgradeRequired, errorOf(p.SessionChallenge(t.Context(), ann, twofactor.TOTP, "")))
-}
-
 func TestAuthenticatorURIEscapesNames(t *testing.T) {
 	for _, name := range []string{"Smith & Jones", "Meier + Partner", "100% #1?", "a=b;c", "Café Zürich"} {
 		setup, err := factor.DescribeTOTP(name, "ann+chat@example.org", make([]byte, factor.SecretBytes))

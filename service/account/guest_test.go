@@ -10,7 +10,6 @@ import (
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/service/account/accounttest"
@@ -24,7 +23,7 @@ var makeGuest = user.ChangeAccount{User: "ann", Mask: user.Guest, Flags: user.Gu
 func TestConversionClosesConnectionsOnOtherNodes(t *testing.T) {
 	for _, leaderless := range []bool{false, true} {
 		synctest.Test(t, func(t *testing.T) {
-			store := accounttest.NewAt(t, fsm.Level6)
+			store := accounttest.New(t)
 			must(t, store, append(signUp("ann"), signUp("bob")...)...)
 			other, s := watch(t, store)
 			want := map[user.SessionID]bool{firstSession("ann"): false, {User: "ann"}: false, firstSession("bob"): true}
@@ -46,7 +45,7 @@ func TestConversionClosesConnectionsOnOtherNodes(t *testing.T) {
 }
 
 func TestClaimOfGuestCountsOnlyWithoutLeader(t *testing.T) {
-	store := accounttest.NewAt(t, fsm.Level6)
+	store := accounttest.New(t)
 	must(t, store, signUp("ann")...)
 	who := auth.Principal{User: "ann", Device: "phone", Epoch: 1, Guest: true}
 	for _, leaderless := range []bool{false, true} {
@@ -128,20 +127,6 @@ func TestGuestGetsAddressOnlyByVerifyingIt(t *testing.T) {
 		}
 		if want == 0 {
 			m.want(chat.OK, m.confirm("ann", m.nextLink(annAddress)))
-		}
-	}
-}
-
-func TestGuestsRequireLevel6(t *testing.T) {
-	store := accounttest.NewAt(t, fsm.Level5)
-	must(t, store, signUp("ann")...)
-	s := otherNode(store)
-	_, added := s.AddGuest(t.Context(), "gil", "")
-	_, invited := s.Invitation(t.Context(), auth.Principal{}, time.Hour, true)
-	_, imported := s.Import(t.Context(), imports.Account{User: "gil", Origin: "slack:U1", Guest: true}, account.ImportOptions{})
-	for i, err := range []error{s.SetGuest(t.Context(), "ann", true), added, invited, imported} {
-		if reason, _ := chat.ReasonOf(err); reason != chat.ReasonUpgradeRequired {
-			t.Errorf("request %d returned %v", i, err)
 		}
 	}
 }

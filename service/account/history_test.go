@@ -137,17 +137,6 @@ func TestHistorySurvivesAFloodAndExpires(t *testing.T) {
 	})
 }
 
-func TestHistoryIsOnlyLoggedAtLevel7(t *testing.T) {
-	var log strings.Builder
-	openAt(t, fsm.Level7, account.Open, func(d *account.Deps) {
-		d.SignInRetention = historyRetention
-		d.Log = slog.New(slog.NewTextHandler(&log, nil))
-	}).register("ann")
-	if got := log.String(); !strings.Contains(got, "event=signed_in") || strings.Contains(got, "WARN") {
-		t.Errorf("the log is\n%s", got)
-	}
-}
-
 func TestFail2banFilter(t *testing.T) {
 	filter, err := os.ReadFile("../../deploy/fail2ban/chatnode.conf")
 	if err != nil {

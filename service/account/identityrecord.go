@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/user"
 )
 
@@ -48,7 +47,7 @@ func (r *Roster) FollowLink(ctx context.Context, l *user.Record, was user.Standi
 // managedAccount returns the account to which a record points, as long as that account is linked to the record's provider or awaits it.
 // The two may name different identities while the provider's SCIM mapping is wrong.
 func (r *Roster) managedAccount(ctx context.Context, s user.Standing) (user.Known, error) {
-	if s.Identity == "" || r.s.deps.Store.Level() < fsm.Level9 {
+	if s.Identity == "" {
 		return user.Known{}, nil
 	}
 	known, err := r.s.account(ctx, s.User)
@@ -80,9 +79,6 @@ const (
 )
 
 func (r *Roster) authorityOver(ctx context.Context, u chat.UserID) (authority, error) {
-	if r.s.deps.Store.Level() < fsm.Level9 {
-		return fullAuthority, nil
-	}
 	known, err := r.s.account(ctx, u)
 	isOwn := func(identity chat.UserID) bool {
 		return identity != "" && string(user.ProviderPrefix(identity)) == r.prefix()

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/user"
 )
 
@@ -115,7 +114,7 @@ func (s *SignIn) ResetWarning(a *user.Account, exempt bool) string {
 	switch {
 	case a.Rejected:
 		return warning + "The identity provider has rejected their last sign-in, so they may have been removed. This reset lets them in anyway."
-	case exempt, !a.BelongsToProvider(), s.deps.Store.Level() < fsm.Level9:
+	case exempt, !a.BelongsToProvider():
 		return warning + "This reset lets them in even after the identity provider has removed them."
 	}
 	return warning + "What this reset grants ends when the identity provider rejects or stops confirming their last sign-in, or SCIM deactivates them. " +

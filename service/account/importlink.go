@@ -31,9 +31,6 @@ func (s *Mail) RenewLink(ctx context.Context, r imports.LinkRequest) (link impor
 			return link, err
 		}
 	}
-	if link.TicketsKept, err = s.signIn.RevokeTickets(ctx, r.User); err != nil {
-		return link, err
-	}
 	ticket, failed := s.signIn.Ticket(ctx, r.User, user.TicketLifeMaxMS*time.Millisecond)
 	// If the account has been claimed meanwhile, no one learns the ticket. A later claim revokes it.
 	if i, err = s.directory.Imported(ctx, r.User); err != nil || !i.Claimable() {

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/internal/geotag"
 	"github.com/chatnode/chatnode/internal/sniff"
@@ -20,8 +19,6 @@ func (u *exportUpdate) picture(p *imports.Picture) imports.Outcome {
 	switch {
 	case p == nil || p.ID != "" && p.ID == last.PictureID:
 		return ""
-	case u.deps.Store.Level() < fsm.Level9:
-		return imports.Unsupported
 	case u.outdated:
 		return imports.Outdated
 	case profileAvatar(u.was.Profile) != avatarPath(id, last.PictureVersion):
@@ -62,7 +59,7 @@ func profileAvatar(stored []byte) string {
 
 // hasImportedAvatar reports whether the avatar in a user's profile is the one that an import has set.
 func (s *Provisioning) hasImportedAvatar(ctx context.Context, u chat.UserID, avatar string) (bool, error) {
-	if avatar == "" || s.deps.Store.Level() < fsm.Level9 {
+	if avatar == "" {
 		return false, nil
 	}
 	i, err := s.directory.Imported(ctx, u)

@@ -8,9 +8,7 @@ import (
 	"testing"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/service/account"
-	"github.com/chatnode/chatnode/service/account/accounttest"
 	"github.com/chatnode/chatnode/wire/imports"
 )
 
@@ -50,14 +48,4 @@ func TestImportedPicture(t *testing.T) {
 	m.want(chat.OK, m.Provision(ctx, "lee", account.ExternalProfile{Picture: provided.Image}))
 	gives(first, 6, imports.Kept)
 	has(provided)
-}
-
-func TestImportedPictureNeedsLevel9(t *testing.T) {
-	for _, level := range []fsm.Level{fsm.Level4, fsm.Level8} {
-		h := open(t, account.Open, func(d *account.Deps) { d.Store = accounttest.NewAt(t, level) })
-		got, err := h.Import(t.Context(), imports.Account{User: "lee", Origin: "U1", Picture: pictureOfWidth(t, 1)}, account.ImportOptions{})
-		if err != nil || got.Status != imports.Imported || got.Changes.Picture != imports.Unsupported {
-			t.Errorf("level %d: got %+v, %v", level, got, err)
-		}
-	}
 }

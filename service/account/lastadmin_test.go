@@ -47,28 +47,24 @@ func TestIdentityProviderDemotesLastAdministrator(t *testing.T) {
 }
 
 func TestRemovingAnAdministratorReadsNoOtherAccounts(t *testing.T) {
-	rowsRead := func(level fsm.Level, accounts int) int {
-		h := openAt(t, fsm.Level5, account.Open)
+	rowsRead := func(accounts int) int {
+		h := openAt(t, fsm.Level5, account.Open) // the upgrade indexes the administrators
 		for i := range accounts {
 			h.propose(user.Register{User: chat.UserID(fmt.Sprint("u", i))})
 		}
 		h.propose(user.Register{User: "ann", Flags: user.Admin})
 		h.propose(user.Register{User: "bob", Flags: user.Admin})
-		if level > fsm.Level5 {
-			h.store.Finalize(t)
-		}
+		h.store.Finalize(t)
 		before := h.store.RowsRead()
 		if err := h.Disable(t.Context(), "ann", true); err != nil {
 			t.Fatal(err)
 		}
 		if err := h.Disable(t.Context(), "bob", true); chat.CodeOf(err) != chat.LastOwner {
-			t.Fatalf("disabling the last administrator at feature level %d: %v", level, err)
+			t.Fatalf("disabling the last administrator: %v", err)
 		}
 		return h.store.RowsRead() - before
 	}
-	few, many, unindexed := rowsRead(fsm.LevelMax, 10), rowsRead(fsm.LevelMax, 1000), rowsRead(fsm.Level5, 1000)
-	t.Logf("%d rows with the index, %d without", many, unindexed)
-	if many != few {
+	if few, many := rowsRead(10), rowsRead(1000); many != few {
 		t.Errorf("two removals read %d rows among 10 accounts, and %d among 1000", few, many)
 	}
 }

@@ -358,16 +358,15 @@ func TestEmailedInvitations(t *testing.T) {
 	register("second", "p0@example.org", false)
 }
 
-func TestEmailNeedsLevel5(t *testing.T) {
+// Addresses from below feature level 5 have no record of their verification.
+func TestAddressesSurviveFinalization(t *testing.T) {
 	m := openMailing(t)
 	store := accounttest.NewAt(t, fsm.Level4)
 	m.deps.Store = store
 	m.Service = account.New(m.deps)
-	m.register("bob")
+	must(t, store, user.Register{User: "bob"})
 	m.want(chat.OK, m.AddHandle(t.Context(), "bob", "bob@example.org"))
 	m.want(chat.OK, m.Provision(t.Context(), "corp:sue", account.ExternalProfile{Address: "sue@example.org"}))
-	m.want(chat.Invalid, m.request("bob", "bob@example.org"))
-	m.want(chat.Invalid, m.RequestReset(t.Context(), account.MailRequest{To: "bob@example.org"}))
 	store.Finalize(t)
 	m.wantAddresses("corp:sue", "[{sue@example.org true true true}]")
 	m.wantAddresses("bob", "[{bob@example.org false false false}]")

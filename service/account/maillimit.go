@@ -21,7 +21,7 @@ const (
 	mailsPerSender
 	mailsPerPair // of a sender and an address
 	mailsPerAddress
-	visitorMailsPerClient // these count the emails that confirm a visitor's address, from feature level 9
+	visitorMailsPerClient // these count the emails that confirm a visitor's address
 	visitorMailsPerSender
 	visitorMailsPerAddress
 )

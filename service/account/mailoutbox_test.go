@@ -11,7 +11,6 @@ import (
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/internal/testkit/wait"
 	"github.com/chatnode/chatnode/service/account"
-	"github.com/chatnode/chatnode/service/account/accounttest"
 	"github.com/chatnode/chatnode/service/email/emailtest"
 )
 
@@ -58,17 +57,6 @@ func TestQueuedResetEndsWithTheAddress(t *testing.T) {
 	if len(m.smtp.Mail()) > 0 {
 		t.Errorf("a removed address got %s", m.smtp.Mail()[0].Text)
 	}
-}
-
-func TestResetBelowLevel6(t *testing.T) {
-	m := openMailing(t)
-	m.deps.Store = accounttest.NewAt(t, fsm.Level5)
-	m.Service = account.New(m.deps)
-	m.start()
-	m.register("bob")
-	m.want(chat.OK, m.VouchAddress(t.Context(), "bob", annAddress))
-	m.want(chat.OK, m.RequestReset(t.Context(), account.MailRequest{To: annAddress}))
-	m.want(chat.OK, m.reset(m.nextLink(annAddress), 1))
 }
 
 func TestVerificationOutlastsThrottling(t *testing.T) {

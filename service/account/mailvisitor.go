@@ -42,9 +42,6 @@ func (s *Mail) VisitorAddress(ctx context.Context, u chat.UserID, id chat.ConvID
 // RequestVisitorAddress mails a link that confirms a [user.VisitorAddress]. Anyone can become a visitor, so the email contains nothing that
 // the caller has chosen, and has limits of its own.
 func (s *Mail) RequestVisitorAddress(ctx context.Context, who auth.Principal, r VisitorRequest) (err error) {
-	if err := s.deps.Store.Level().Require(fsm.Level9, opEmail, "email for visitors"); err != nil {
-		return err
-	}
 	if err := checkPage(r.Page); err != nil {
 		return err
 	}

@@ -11,7 +11,6 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm/user"
 )
 
 // cleanName normalizes a name for storage, so that names that differ only in their Unicode encoding become equal.
@@ -84,11 +83,8 @@ func disguised(word string) bool {
 // label normalizes the name of a device, an API key or a contact. If the name is too long, it returns an error with the code `tooLong`.
 func (s backend) label(of, given string, tooLong chat.Code) (string, error) {
 	name := cleanName(given)
-	switch bytesMax := user.NameBytesMax(s.deps.Store.Level()); {
-	case utf8.RuneCountInString(name) > chat.NameRunesMax:
+	if utf8.RuneCountInString(name) > chat.NameRunesMax {
 		return "", chat.E("name", tooLong, fmt.Sprintf("the %s name must be at most %d characters long", of, chat.NameRunesMax), nil)
-	case len(name) > bytesMax:
-		return "", chat.E("name", tooLong, fmt.Sprintf("the %s name must be at most %d bytes long until the cluster is upgraded", of, bytesMax), nil)
 	}
 	return name, nil
 }

@@ -10,7 +10,6 @@ import (
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -157,7 +156,7 @@ func (s *Access) sharesNames(ctx context.Context) (bool, error) {
 // It may modify users.
 func (s *Access) CheckRecipients(who *auth.Principal, users []chat.UserID) error {
 	isApplication := signedByApplication(who) || who.IsApp() && who.Epoch == 0
-	if !isApplication || who.User == cliUser || s.deps.Store.Level() < fsm.Level4 {
+	if !isApplication || who.User == cliUser {
 		return nil
 	}
 	if users = slices.DeleteFunc(users, s.cannotBeChosen); len(users) == 0 {

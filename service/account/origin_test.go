@@ -14,22 +14,8 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/service/account"
-	"github.com/chatnode/chatnode/service/account/accounttest"
 	"github.com/chatnode/chatnode/wire/imports"
 )
-
-// atBothLevels runs a test before and after the upgrade to feature level 5 is finalized.
-func atBothLevels(t *testing.T, test func(h *house, finalized bool)) {
-	t.Helper()
-	for _, level := range []fsm.Level{fsm.Level4, fsm.Level5} {
-		t.Run(fmt.Sprint("level ", level), func(t *testing.T) {
-			store := accounttest.NewAt(t, level)
-			h := open(t, account.Invite, func(d *account.Deps) { d.Store = store })
-			h.store = store
-			test(h, level == fsm.Level5)
-		})
-	}
-}
 
 func (h *house) expect(want chat.Code, err error) {
 	h.t.Helper()
@@ -56,93 +42,78 @@ func (h *house) imports(a imports.Account, want string) {
 }
 
 func TestApplicationEnablesOnlyItsOwnSuspensions(t *testing.T) {
-	atBothLevels(t, func(h *house, finalized bool) {
-		ctx, roster := h.t.Context(), h.Roster("corp:")
-		app := func(disable bool) error { return h.DisableAs(ctx, user.ByApplication, "corp:1", disable) }
-		record := user.Record{ID: newID(), Key: "ann", Standing: user.Standing{User: "corp:1", Active: true, Address: "ann@example.org"}}
-		h.expect(chat.OK, roster.Set(ctx, &record))
-		h.expect(chat.OK, app(true))
-		h.expect(chat.OK, app(false))
-		if finalized {
-			h.expect(chat.OK, h.Disable(ctx, "corp:1", true))
-			h.expect(chat.Forbidden, app(false))
-			h.expect(chat.OK, h.Disable(ctx, "corp:1", false))
-		}
-		record.Active = false
-		h.expect(chat.OK, roster.Set(ctx, &record))
-		h.expect(chat.OK, app(true))
-		h.expect(chat.Forbidden, app(false))
-		h.expect(chat.OK, roster.Remove(ctx, record.ID))
-		h.expect(chat.Forbidden, app(false))
-	})
+	h := open(t, account.Invite)
+	ctx, roster := h.t.Context(), h.Roster("corp:")
+	app := func(disable bool) error { return h.DisableAs(ctx, user.ByApplication, "corp:1", disable) }
+	record := user.Record{ID: newID(), Key: "ann", Standing: user.Standing{User: "corp:1", Active: true, Address: "ann@example.org"}}
+	h.expect(chat.OK, roster.Set(ctx, &record))
+	h.expect(chat.OK, app(true))
+	h.expect(chat.OK, app(false))
+	h.expect(chat.OK, h.Disable(ctx, "corp:1", true))
+	h.expect(chat.Forbidden, app(false))
+	h.expect(chat.OK, h.Disable(ctx, "corp:1", false))
+	record.Active = false
+	h.expect(chat.OK, roster.Set(ctx, &record))
+	h.expect(chat.OK, app(true))
+	h.expect(chat.Forbidden, app(false))
+	h.expect(chat.OK, roster.Remove(ctx, record.ID))
+	h.expect(chat.Forbidden, app(false))
 }
 
 func TestRepeatedImportOfAnAccount(t *testing.T) {
-	atBothLevels(t, func(h *house, finalized bool) {
-		ann, left := imports.Account{User: "ann", Origin: "U1"}, imports.Account{User: "ann", Origin: "U1", Disabled: true}
-		h.imports(ann, "imported claimable")
-		if !finalized {
-			h.imports(left, "imported")
-			h.expect(chat.OK, h.Delete(h.t.Context(), "ann"))
-			h.imports(ann, "deleted")
-			return
-		}
-		h.imports(left, "imported disabled")
-		h.imports(ann, "imported claimable")
-		h.imports(left, "imported disabled")
-		h.expect(chat.OK, h.Disable(h.t.Context(), "ann", false))
-		h.imports(left, "imported claimable")
-		h.expect(chat.OK, h.Disable(h.t.Context(), "ann", true))
-		h.imports(ann, "imported disabled")
-		h.expect(chat.OK, h.Delete(h.t.Context(), "ann"))
-		h.imports(ann, "deleted same=true")
-		h.imports(imports.Account{User: "renamed", Origin: "U1"}, "deleted same=true")
-		h.imports(imports.Account{User: "ann", Origin: "U2"}, "deleted same=false")
-	})
+	h := open(t, account.Invite)
+	ann, left := imports.Account{User: "ann", Origin: "U1"}, imports.Account{User: "ann", Origin: "U1", Disabled: true}
+	h.imports(ann, "imported claimable")
+	h.imports(left, "imported disabled")
+	h.imports(ann, "imported claimable")
+	h.imports(left, "imported disabled")
+	h.expect(chat.OK, h.Disable(h.t.Context(), "ann", false))
+	h.imports(left, "imported claimable")
+	h.expect(chat.OK, h.Disable(h.t.Context(), "ann", true))
+	h.imports(ann, "imported disabled")
+	h.expect(chat.OK, h.Delete(h.t.Context(), "ann"))
+	h.imports(ann, "deleted same=true")
+	h.imports(imports.Account{User: "renamed", Origin: "U1"}, "deleted same=true")
+	h.imports(imports.Account{User: "ann", Origin: "U2"}, "deleted same=false")
 }
 
 func TestTicketReplacesEarlierOnes(t *testing.T) {
-	atBothLevels(t, func(h *house, finalized bool) {
-		issue := func(wantKept bool) string {
-			if kept, err := h.RevokeTickets(h.t.Context(), "ann"); err != nil || kept != wantKept {
-				h.t.Errorf("RevokeTickets = %v, %v, want %v", kept, err, wantKept)
-			}
-			ticket, err := h.Ticket(h.t.Context(), "ann", time.Hour)
-			h.expect(chat.OK, err)
-			return ticket
-		}
-		use := func(ticket string, want chat.Code) account.Grant {
-			g, err := h.UseTicket(h.t.Context(), account.Use{Ticket: ticket}, account.Device{})
-			h.expect(want, err)
-			return g
-		}
-		h.apply(user.Register{User: "ann"})
-		replaced, current := issue(false), issue(false)
-		use(replaced, chat.Unauthenticated)
-		g := use(current, chat.OK)
-		issue(!finalized)
-		h.holds("after another ticket", g.Token, chat.OK)
-	})
+	h := open(t, account.Invite)
+	issue := func() string {
+		ticket, err := h.Ticket(h.t.Context(), "ann", time.Hour)
+		h.expect(chat.OK, err)
+		return ticket
+	}
+	use := func(ticket string, want chat.Code) account.Grant {
+		g, err := h.UseTicket(h.t.Context(), account.Use{Ticket: ticket}, account.Device{})
+		h.expect(want, err)
+		return g
+	}
+	h.apply(user.Register{User: "ann"})
+	replaced, current := issue(), issue()
+	use(replaced, chat.Unauthenticated)
+	g := use(current, chat.OK)
+	issue()
+	h.holds("after another ticket", g.Token, chat.OK)
 }
 
 func TestProvidersAddressOutranksATypedOne(t *testing.T) {
-	atBothLevels(t, func(h *house, _ bool) {
-		const address = "lee@example.org"
-		ctx := h.t.Context()
-		h.apply(user.Register{User: "guest"})
-		for range 2 {
-			h.expect(chat.OK, h.AddHandle(ctx, "guest", address))
-			h.expect(chat.OK, h.Provision(ctx, "corp:1", account.ExternalProfile{Address: address}))
-			for u, want := range map[chat.UserID]string{"guest": "", "corp:1": address} {
-				if got, err := h.Handles(ctx, u); err != nil || strings.Join(got, " ") != want {
-					h.t.Errorf("%s has the addresses %q, %v, want %q", u, got, err, want)
-				}
+	h := open(t, account.Invite)
+	const address = "lee@example.org"
+	ctx := h.t.Context()
+	h.apply(user.Register{User: "guest"})
+	for range 2 {
+		h.expect(chat.OK, h.AddHandle(ctx, "guest", address))
+		h.expect(chat.OK, h.Provision(ctx, "corp:1", account.ExternalProfile{Address: address}))
+		for u, want := range map[chat.UserID]string{"guest": "", "corp:1": address} {
+			if got, err := h.Handles(ctx, u); err != nil || strings.Join(got, " ") != want {
+				h.t.Errorf("%s has the addresses %q, %v, want %q", u, got, err, want)
 			}
-			h.expect(chat.Forbidden, h.RemoveHandle(ctx, "corp:1", address))
-			h.expect(chat.Exists, h.AddHandle(ctx, "guest", address))
-			h.apply(user.FreeHandle{Handle: address, User: "corp:1"}) // as earlier releases allowed
 		}
-	})
+		h.expect(chat.Forbidden, h.RemoveHandle(ctx, "corp:1", address))
+		h.expect(chat.Exists, h.AddHandle(ctx, "guest", address))
+		h.apply(user.FreeHandle{Handle: address, User: "corp:1"}) // as earlier releases allowed
+	}
 }
 
 func TestTypedAddressProtectsNoOneFromBeingDisabled(t *testing.T) {
@@ -166,48 +137,46 @@ func TestProviderKeepsOperatorRoles(t *testing.T) {
 }
 
 func TestInvitationKeepsItsLimits(t *testing.T) {
-	atBothLevels(t, func(h *house, _ bool) {
-		ctx := h.t.Context()
-		register := func(name, invitation string, want chat.Code) account.Grant {
-			g, err := h.Register(ctx, account.Registration{Name: name, Password: password, Invitation: invitation}, account.Device{Address: name})
-			h.expect(want, err)
-			return g
-		}
-		once := h.invitation(time.Hour)
-		register("operator", once, chat.Exists)
-		ann := h.holds("ann", register("ann", once, chat.OK).Token, chat.OK)
-		i, _ := h.secret.VerifyInvitation("c1", once)
-		h.expect(chat.OK, h.RemoveHandle(ctx, "ann", fmt.Sprintf("invite:%016x", i.Number)))
-		register("bob", once, chat.Forbidden)
+	h := open(t, account.Invite)
+	ctx := h.t.Context()
+	register := func(name, invitation string, want chat.Code) account.Grant {
+		g, err := h.Register(ctx, account.Registration{Name: name, Password: password, Invitation: invitation}, account.Device{Address: name})
+		h.expect(want, err)
+		return g
+	}
+	once := h.invitation(time.Hour)
+	register("operator", once, chat.Exists)
+	ann := h.holds("ann", register("ann", once, chat.OK).Token, chat.OK)
+	i, _ := h.secret.VerifyInvitation("c1", once)
+	h.expect(chat.OK, h.RemoveHandle(ctx, "ann", fmt.Sprintf("invite:%016x", i.Number)))
+	register("bob", once, chat.Forbidden)
 
-		byAnn, err := h.Invitation(ctx, ann, time.Hour, false)
-		h.expect(chat.OK, err)
-		register("bob", byAnn, chat.Forbidden)
-		h.expect(chat.OK, h.MakeAdmin(ctx, "ann", true))
-		register("bob", byAnn, chat.OK)
-	})
+	byAnn, err := h.Invitation(ctx, ann, time.Hour, false)
+	h.expect(chat.OK, err)
+	register("bob", byAnn, chat.Forbidden)
+	h.expect(chat.OK, h.MakeAdmin(ctx, "ann", true))
+	register("bob", byAnn, chat.OK)
 }
 
 func TestApplicationEnablesSSOUserWithoutAddress(t *testing.T) {
-	atBothLevels(t, func(h *house, _ bool) {
-		h.expect(chat.OK, h.Provision(h.t.Context(), "corp:1", account.ExternalProfile{}))
-		for _, disable := range []bool{true, false} {
-			h.expect(chat.OK, h.DisableAs(h.t.Context(), user.ByApplication, "corp:1", disable))
-		}
-	})
+	h := open(t, account.Invite)
+	h.expect(chat.OK, h.Provision(h.t.Context(), "corp:1", account.ExternalProfile{}))
+	for _, disable := range []bool{true, false} {
+		h.expect(chat.OK, h.DisableAs(h.t.Context(), user.ByApplication, "corp:1", disable))
+	}
 }
 
+// Below feature level 5, an account did not record who had disabled it.
 func TestDeprovisioningSurvivesFinalization(t *testing.T) {
-	atBothLevels(t, func(h *house, _ bool) {
-		ctx := h.t.Context()
-		h.expect(chat.OK, h.DisableAs(ctx, user.ByApplication, "corp:1", true))
-		h.expect(chat.OK, h.Roster("corp:").Set(ctx, &user.Record{ID: newID(), Key: "ann", Standing: user.Standing{User: "corp:1"}}))
-		h.store.Finalize(h.t)
-		h.expect(chat.Forbidden, h.DisableAs(ctx, user.ByApplication, "corp:1", false))
-		h.expect(chat.OK, h.DisableAs(ctx, user.ByApplication, "corp:1", true)) // which records an origin
-		h.expect(chat.Forbidden, h.DisableAs(ctx, user.ByApplication, "corp:1", false))
-		h.expect(chat.OK, h.Disable(ctx, "corp:1", false))
-	})
+	h, ctx := openAt(t, fsm.Level4, account.Invite), t.Context()
+	h.apply(user.Register{User: "corp:1"})
+	h.apply(user.ChangeAccount{User: "corp:1", Mask: user.Disabled, Flags: user.Disabled})
+	h.expect(chat.OK, h.Roster("corp:").Set(ctx, &user.Record{ID: newID(), Key: "ann", Standing: user.Standing{User: "corp:1"}}))
+	h.store.Finalize(t)
+	h.expect(chat.Forbidden, h.DisableAs(ctx, user.ByApplication, "corp:1", false))
+	h.expect(chat.OK, h.DisableAs(ctx, user.ByApplication, "corp:1", true)) // which records an origin
+	h.expect(chat.Forbidden, h.DisableAs(ctx, user.ByApplication, "corp:1", false))
+	h.expect(chat.OK, h.Disable(ctx, "corp:1", false))
 }
 
 func TestProvidersAddressFitsIntoAFullAccount(t *testing.T) {
@@ -222,18 +191,23 @@ func TestProvidersAddressFitsIntoAFullAccount(t *testing.T) {
 	}
 }
 
+// A restriction that was imposed at feature level 4 has not revoked the link.
 func TestRestrictedMembersLinkCreatesNoAccount(t *testing.T) {
-	atBothLevels(t, func(h *house, _ bool) {
+	for _, level := range []fsm.Level{fsm.Level4, fsm.LevelMax} {
+		h := openAt(t, level, account.Invite)
 		h.apply(user.Register{User: "bob", Password: "phc"})
 		link := account.Link{Conv: "tea", Code: "code"}
 		create := conv.Create{Conv: "tea", Kind: chat.Group, Creator: "ann", Device: "d", ClientID: newID(), Members: []chat.Change{{User: "bob", Role: chat.Writer}}}
 		h.apply(conv.CreateWithPermissions{Create: create, Permissions: chat.Permissions{Invite: chat.PermitMembers}})
 		expires := h.now().Add(time.Hour).UnixMilli()
 		h.apply(conv.Invite{Conv: "tea", Actor: "bob", Hash: sha256.Sum256([]byte(link.Code)), Role: chat.Writer, ExpiresMS: expires, Uses: 9})
-		h.joinBy(link, "cy", newID(), chat.OK)
+		if level == fsm.LevelMax {
+			h.joinBy(link, "cy", newID(), chat.OK)
+		}
 		h.apply(conv.Restrict{Conv: "tea", Actor: "ann", Device: "d", ClientID: newID(), User: "bob", DurationMS: 600_000})
+		h.store.Finalize(t)
 		h.joinBy(link, "bob2", newID(), chat.NotFound)
-	})
+	}
 }
 
 func TestTokenCannotSetAPassword(t *testing.T) {

@@ -10,7 +10,6 @@ import (
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/shard"
@@ -44,9 +43,6 @@ func (s *Provisioning) Add(ctx context.Context, name, password string, admin *bo
 
 // AddGuest is like [Provisioning.Add] for a guest.
 func (s *Provisioning) AddGuest(ctx context.Context, name, password string) (*user.Account, error) {
-	if err := s.needGuests("add a guest", true); err != nil {
-		return nil, err
-	}
 	return s.addByOperator(ctx, name, password, nil, true)
 }
 
@@ -108,9 +104,6 @@ func (s *Provisioning) hasOtherUsers(ctx context.Context, u chat.UserID, wait ti
 			accounts, err := router.AskGroup(ctx, s.deps.Store, g, user.AccountsQuery{}, wait)
 			if err != nil || slices.ContainsFunc(accounts, isOther) {
 				return true, err
-			}
-			if s.deps.Store.Level() < fsm.Level4 {
-				continue
 			}
 			page, err := router.AskGroup(ctx, s.deps.Store, g, reads.ConversationsQuery{Limit: 1}, wait)
 			if err != nil || len(page.List) > 0 || page.Next != "" {

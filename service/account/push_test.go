@@ -131,12 +131,15 @@ func TestPushEndpointJob(t *testing.T) {
 				more, _ = job.Step(t.Context(), 1)
 			}
 		}
+		subscribe := func(u chat.UserID, token string) { // as at feature level 6, which has no handles for endpoints
+			h.propose(user.SetTarget{User: u, Device: "phone", Target: fmt.Appendf(nil, `{"kind":"fcm","token":%q}`, token)})
+		}
 		for _, u := range []chat.UserID{"amy", "cat", "ben"} {
-			h.setPush(u, sharedPhone)
+			subscribe(u, "shared")
 			time.Sleep(time.Second)
 		}
 		for i := range user.ListMax { // more than one page
-			h.setPush(chat.UserID(fmt.Sprint("user", i)), &push.Target{Kind: push.FCM, Token: fmt.Sprint(i)})
+			subscribe(chat.UserID(fmt.Sprint("user", i)), fmt.Sprint(i))
 		}
 		h.wantPush("before the upgrade", "[amy ben cat] 0")
 		h.store.Finalize(t)
@@ -149,7 +152,7 @@ func TestPushEndpointJob(t *testing.T) {
 		for i := range user.ListMax {
 			h.propose(user.SetTarget{User: chat.UserID(fmt.Sprint("user", i)), Device: "phone"})
 		}
-		h.propose(user.SetTarget{User: "amy", Device: "phone", Target: []byte(`{"kind":"fcm","token":"shared"}`)})
+		subscribe("amy", "shared")
 		sweepAfter(time.Hour)
 		h.wantPush("between sweeps", "[amy ben] 1001")
 		sweepAfter(5 * time.Hour)
@@ -219,7 +222,7 @@ func TestConcurrentSharedPushRegistrations(t *testing.T) {
 
 func TestSharedPushTokensSetting(t *testing.T) {
 	for to, want := range map[*push.Target]string{sharedPhone: "[amy ben] 0", {Kind: push.Web, Endpoint: "https://push.test/a"}: "[ben] 1"} {
-		h := openAt(t, fsm.Level7, account.Open, func(d *account.Deps) { d.SharedPushTokens = true })
+		h := open(t, account.Open, func(d *account.Deps) { d.SharedPushTokens = true })
 		h.setPush("amy", to)
 		h.setPush("ben", to)
 		h.sweepPush()

@@ -11,8 +11,7 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Revocations remembers the recent revocations of each replica on a node. They are kept only in memory, so they do not depend on the
-// feature level. The zero value is ready to use.
+// Revocations remembers the recent revocations of each replica on a node. They are kept only in memory. The zero value is ready to use.
 type Revocations struct {
 	records sync.Map // maps a shard.GroupID to a *record
 }
@@ -23,8 +22,7 @@ func (r *Revocations) Record(g shard.GroupID) user.RevocationRecord {
 	return rec.(*record)
 }
 
-// Answer executes a [user.RevocationsQuery] or a [user.RevokedQuery] on a read view that knows its Raft log index, and appends the response
-// to dst.
+// Answer executes a [user.RevokedQuery] on a read view that knows its Raft log index, and appends the response to dst.
 func (r *Revocations) Answer(dst []byte, view fsm.Reader, g shard.GroupID, req []byte) ([]byte, error) {
 	indexed, ok := view.(reads.FeedView)
 	rec, tracked := r.records.Load(g)
@@ -36,21 +34,17 @@ func (r *Revocations) Answer(dst []byte, view fsm.Reader, g shard.GroupID, req [
 
 // record implements [user.RevocationRecord].
 type record struct {
-	mu          sync.Mutex // guards the following fields
-	id          uint64     // never 0 once the record is tracked
-	after       uint64     // `recent` has every revocation after this index
-	recent      []revocation
-	lastAccount uint64
+	mu     sync.Mutex // guards the following fields
+	id     uint64     // never 0 once the record is tracked
+	after  uint64     // `recent` has every revocation after this index
+	recent []revocation
 }
 
 type revocation struct{ index, user uint64 }
 
-func (r *record) Add(index, hash uint64, account bool) {
+func (r *record) Add(index, hash uint64) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if account {
-		r.lastAccount = index
-	}
 	next := revocation{index, hash}
 	if n := len(r.recent); n > 0 && r.recent[n-1] == next { // one command often ends several sessions
 		return
@@ -64,7 +58,7 @@ func (r *record) Add(index, hash uint64, account bool) {
 func (r *record) Forget(index uint64) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.id, r.after, r.recent, r.lastAccount = rand.Uint64()|1, index, nil, index
+	r.id, r.after, r.recent = rand.Uint64()|1, index, nil
 }
 
 func (r *record) Between(since user.Position, index uint64) user.Revoked {
@@ -82,10 +76,4 @@ func (r *record) Between(since user.Position, index uint64) user.Revoked {
 		}
 	}
 	return out
-}
-
-func (r *record) LastAccount() uint64 {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return r.lastAccount
 }

@@ -20,34 +20,6 @@ func (v viewAt) Index() uint64 { return v.index }
 
 func (v viewAt) Covers(index uint64) bool { return index <= v.index }
 
-func TestRevocationsChangeOnceVisible(t *testing.T) {
-	var revocations account.Revocations
-	const group = 1
-	rows := fsmtest.NewStore()
-	l := fsmtest.Log{Machine: fsm.New(group, user.New()), Store: rows}
-	l.Must(t, fsmtest.Epoch, fsm.RaiseLevel{To: fsm.Level2})
-	l.Machine = fsm.New(group, user.New().Track(revocations.Record(group))) // as after a restart
-	want := func(what string, viewIndex, want uint64) {
-		t.Helper()
-		req, _ := user.RevocationsQuery{}.Request()
-		b, err := revocations.Answer(nil, viewAt{rows, viewIndex}, group, req)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if got, err := (user.RevocationsQuery{}).Decode(b); err != nil || got != want {
-			t.Errorf("%s: index %d, %v, want %d", what, got, err, want)
-		}
-	}
-	want("before the first batch", l.Index, l.Index)
-	l.Must(t, fsmtest.Epoch, user.Register{User: "ann"})
-	first := l.Index
-	l.Must(t, fsmtest.Epoch, user.Register{User: "bob"})
-	want("after an unrelated command", l.Index, first)
-	l.Must(t, fsmtest.Epoch, user.DeleteUser{User: "ann"})
-	want("while the deletion is not visible", l.Index-1, l.Index-1)
-	want("after the deletion", l.Index, l.Index)
-}
-
 func TestRevokedUsersSincePosition(t *testing.T) {
 	var revocations account.Revocations
 	const group = 1
@@ -69,7 +41,7 @@ func TestRevokedUsersSincePosition(t *testing.T) {
 	}
 	want("the first query", l.Index, false)
 	want("an idle replica", l.Index, true)
-	l.Must(t, fsmtest.Epoch, fsm.RaiseLevel{To: fsm.Level5})
+	l.Must(t, fsmtest.Epoch, fsm.RaiseLevel{To: fsm.LevelMax})
 	want("the first batch", l.Index, false)
 	l.Must(t, fsmtest.Epoch, user.SetActive{User: "ann", Stamp: 1})
 	want("while the revocation is not visible", l.Index-1, true)

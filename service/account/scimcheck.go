@@ -6,7 +6,6 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/user"
-	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
 )
 
@@ -76,10 +75,13 @@ func (r *Roster) checkAdditions(ctx context.Context, id chat.ClientID, add []cha
 	return &rejected
 }
 
+// recordsPerRequest limits the reads that [Roster.findEach] sends to a node at once.
+const recordsPerRequest = 256
+
 // findEach maps each ID to the first record that matches its search term, if there is one.
 func (r *Roster) findEach(ctx context.Context, ids []chat.ClientID, term func(chat.ClientID) string) (found map[chat.ClientID]chat.ClientID, err error) {
 	found = make(map[chat.ClientID]chat.ClientID)
-	for batch := range slices.Chunk(ids, shard.GroupsBeforeLevel6) { // every release accepts this many reads in one request
+	for batch := range slices.Chunk(ids, recordsPerRequest) {
 		parts := make([]router.GroupRead, len(batch))
 		for i, id := range batch {
 			parts[i].Group = r.s.deps.Store.Map().GroupOfKey(r.name)

@@ -108,7 +108,7 @@ func (g *LoginThrottle) Answer(dst, req []byte, now time.Time) ([]byte, error) {
 
 // beginGuess registers a password attempt, or rejects it while its user name or IP address is throttled. The caller must call the function
 // `done` with the outcome. This process also counts failures locally. The local counts apply if the leader that keeps the cluster-wide
-// counts is unreachable or runs release 0.2.0.
+// counts is unreachable.
 func (s *SignIn) beginGuess(ctx context.Context, u chat.UserID, address string, level wire.Level) (done func(auth.Outcome), err error) {
 	if level == wire.Stale {
 		return s.failures.Begin(s.deps.Now(), string(u), address)

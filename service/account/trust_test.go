@@ -7,7 +7,6 @@ import (
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/service/account"
 )
@@ -57,16 +56,14 @@ func TestFactorResetAlertsTheAddressesThatItUnverifies(t *testing.T) {
 }
 
 func TestIDOfATokenCannotBeRegistered(t *testing.T) {
-	for _, level := range []fsm.Level{fsm.Level2, fsm.LevelMax} {
-		h := openAt(t, level, account.Open)
-		if err := h.Live(auth.Principal{User: "root", Admin: true, Secret: true}); err != nil {
-			t.Fatal(err)
-		}
-		if _, err := h.Register(t.Context(), account.Registration{Name: "Root", Password: password}, account.Device{}); chat.CodeOf(err) != chat.Exists {
-			t.Errorf("level %d: registering the ID returns %v", level, err)
-		}
-		if _, err := h.Add(t.Context(), "root", password, nil); err != nil {
-			t.Errorf("level %d: an operator cannot add the account: %v", level, err)
-		}
+	h := open(t, account.Open)
+	if err := h.Live(auth.Principal{User: "root", Admin: true, Secret: true}); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := h.Register(t.Context(), account.Registration{Name: "Root", Password: password}, account.Device{}); chat.CodeOf(err) != chat.Exists {
+		t.Errorf("registering the ID returns %v", err)
+	}
+	if _, err := h.Add(t.Context(), "root", password, nil); err != nil {
+		t.Errorf("an operator cannot add the account: %v", err)
 	}
 }

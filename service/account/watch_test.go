@@ -92,26 +92,24 @@ func endings(u chat.UserID) []ending {
 }
 
 func TestConfirmedConnectionsAreClosed(t *testing.T) {
-	for _, level := range []fsm.Level{fsm.Level4, fsm.Level5} {
-		for _, e := range endings("ann") {
-			synctest.Test(t, func(t *testing.T) {
-				store := accounttest.NewAt(t, level)
-				must(t, store, append(signUp("ann"), signUp("bob")...)...)
-				_, s := watch(t, store)
-				want := map[user.SessionID]bool{firstSession("ann"): false, {User: "ann"}: !e.account, firstSession("bob"): true}
-				for id := range want {
-					s.connect(id)
+	for _, e := range endings("ann") {
+		synctest.Test(t, func(t *testing.T) {
+			store := accounttest.New(t)
+			must(t, store, append(signUp("ann"), signUp("bob")...)...)
+			_, s := watch(t, store)
+			want := map[user.SessionID]bool{firstSession("ann"): false, {User: "ann"}: !e.account, firstSession("bob"): true}
+			for id := range want {
+				s.connect(id)
+			}
+			time.Sleep(9 * time.Second)
+			must(t, store, e.cmds...)
+			time.Sleep(watchRound)
+			for id, open := range want {
+				if s.connected(id) != open {
+					t.Errorf("%s: the connection %v is open: %v, want %v", e.name, id, !open, open)
 				}
-				time.Sleep(9 * time.Second)
-				must(t, store, e.cmds...)
-				time.Sleep(watchRound)
-				for id, open := range want {
-					if s.connected(id) != open {
-						t.Errorf("level %d, %s: the connection %v is open: %v, want %v", level, e.name, id, !open, open)
-					}
-				}
-			})
-		}
+			}
+		})
 	}
 }
 
@@ -126,7 +124,7 @@ func (s *credentialCounter) Read(ctx context.Context, req []byte) ([]byte, error
 func TestRoundsReadOnlyWhatChanged(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const sessions, external = 20, 3000
-		store := accounttest.NewAt(t, fsm.Level4)
+		store := accounttest.New(t)
 		counter := &credentialCounter{countingStore{Store: store}}
 		_, s := watch(t, counter)
 		for i := range external {
@@ -146,12 +144,7 @@ func TestRoundsReadOnlyWhatChanged(t *testing.T) {
 			}
 		}
 		time.Sleep(time.Second)
-		want("the first round", 1, sessions+external)
-		want("level 4", 10, 10*sessions, user.EndSession{User: "user0", Device: "other"}, user.OpenSession{User: "user0", Device: "other", Was: "p"})
-		want("level 4, a sign-out", 1, sessions, user.EndSession{User: "user0", Device: "other"})
-		synctest.Wait()
-		store.Finalize(t)
-		want("finalization", 2, 2*sessions+external) // a check that ran alongside an incomplete report is repeated
+		want("the first rounds", 2, 2*(sessions+external)) // a check that ran alongside an incomplete report is repeated
 		want("quiet rounds", 100, 0)
 		want("a refresh and a sign-in", 3, 0,
 			user.RenewSession{User: "user1", Device: "phone", Epoch: 1, Generation: 1}, user.OpenSession{User: "user1", Device: "other", Was: "p"})
@@ -196,8 +189,8 @@ type replica struct {
 	revocations           account.Revocations
 }
 
-func (r *replica) Add(index, hash uint64, all bool) {
-	r.revocations.Record(r.c.m.GroupOf(shard.Slot(hash>>52))).Add(index, hash, all)
+func (r *replica) Add(index, hash uint64) {
+	r.revocations.Record(r.c.m.GroupOf(shard.Slot(hash>>52))).Add(index, hash)
 }
 
 func (r *replica) Forget(index uint64) {
@@ -232,7 +225,7 @@ type cluster struct {
 	moved           time.Time // when slots last moved
 }
 
-func (c *cluster) Level() fsm.Level { return fsm.Level5 }
+func (c *cluster) Level() fsm.Level { return fsm.LevelMax }
 
 func (c *cluster) Map() *shard.Map {
 	c.mu.Lock()
@@ -361,7 +354,7 @@ func TestRevocationBoundUnderFaults(t *testing.T) {
 
 func revokeUnderFaults(t *testing.T, r *rand.Rand) {
 	t.Helper()
-	c := &cluster{rand: rand.New(rand.NewPCG(r.Uint64(), 0)), log: []fsm.Command{fsm.RaiseLevel{To: fsm.Level5}}}
+	c := &cluster{rand: rand.New(rand.NewPCG(r.Uint64(), 0)), log: []fsm.Command{fsm.RaiseLevel{To: fsm.LevelMax}}}
 	c.leader, c.deposed = &replica{c: c}, &replica{c: c}
 	for _, one := range []*replica{c.leader, c.deposed} {
 		one.rows = fsmtest.NewStore()

@@ -13,18 +13,16 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/endpoint"
 	"github.com/chatnode/chatnode/internal/webhooksig"
 	"github.com/chatnode/chatnode/service/writes"
 )
 
-func newWebhook(t *testing.T, onFailure string, level fsm.Level, handler http.HandlerFunc) *Webhook {
+func newWebhook(t *testing.T, onFailure string, handler http.HandlerFunc) *Webhook {
 	t.Helper()
 	server := httptest.NewServer(handler)
 	t.Cleanup(server.Close)
-	w := New(Config{URL: server.URL, Timeout: time.Minute, OnFailure: onFailure, MaxCalls: 1}, func() fsm.Level { return level }, nil, nil,
-		slog.New(slog.DiscardHandler))
+	w := New(Config{URL: server.URL, Timeout: time.Minute, OnFailure: onFailure, MaxCalls: 1}, nil, nil, slog.New(slog.DiscardHandler))
 	t.Cleanup(w.Close)
 	if err := w.SetSecrets([]byte("\ufeff" + webhooksig.NewSecret() + "\r\n" + webhooksig.NewSecret())); err != nil {
 		t.Fatal(err)
@@ -54,7 +52,7 @@ func TestVerdicts(t *testing.T) {
 		{forward, `{"allow":true,"text":"hi"}`, writes.Verdict{}},
 		{forward, `{"allow":true,"text":"**"}`, writes.Verdict{Rejected: true, Reason: "This message cannot be forwarded.", BuiltIn: true}},
 	} {
-		if got, err := newWebhook(t, Retry, fsm.Level4, respond(200, c.response)).Check(t.Context(), &c.message); got != c.want || err != nil {
+		if got, err := newWebhook(t, Retry, respond(200, c.response)).Check(t.Context(), &c.message); got != c.want || err != nil {
 			t.Errorf("%s: got %+v, %v, want %+v", c.response, got, err, c.want)
 		}
 	}
@@ -62,19 +60,15 @@ func TestVerdicts(t *testing.T) {
 
 func TestFailures(t *testing.T) {
 	const allow = `{"allow":true}`
-	for name, c := range map[string]struct {
-		endpoint http.HandlerFunc
-		level    fsm.Level
-	}{
-		"server error":   {respond(500, allow), fsm.Level4},
-		"redirect":       {respond(307, allow), fsm.Level4},
-		"no decision":    {respond(200, `{}`), fsm.Level4},
-		"not JSON":       {respond(200, `ok`), fsm.Level4},
-		"large response": {respond(200, allow+strings.Repeat(" ", responseBytesMax)), fsm.Level4},
-		"old cluster":    {respond(200, allow), fsm.Level3},
+	for name, handler := range map[string]http.HandlerFunc{
+		"server error":   respond(500, allow),
+		"redirect":       respond(307, allow),
+		"no decision":    respond(200, `{}`),
+		"not JSON":       respond(200, `ok`),
+		"large response": respond(200, allow+strings.Repeat(" ", responseBytesMax)),
 	} {
 		for onFailure, want := range map[string]chat.Code{Retry: chat.Busy, Allow: chat.OK} {
-			got, err := newWebhook(t, onFailure, c.level, c.endpoint).Check(t.Context(), &writes.Candidate{Text: "hi"})
+			got, err := newWebhook(t, onFailure, handler).Check(t.Context(), &writes.Candidate{Text: "hi"})
 			if got != (writes.Verdict{Unchecked: onFailure == Allow}) || chat.CodeOf(err) != want {
 				t.Errorf("%s with on_failure %s: got %+v, %v, want the code %q", name, onFailure, got, err, want)
 			}
@@ -84,7 +78,7 @@ func TestFailures(t *testing.T) {
 
 func TestSenderCannotForceAllow(t *testing.T) {
 	ctx, disconnect := context.WithCancel(t.Context())
-	w := newWebhook(t, Allow, fsm.Level4, func(http.ResponseWriter, *http.Request) { disconnect() })
+	w := newWebhook(t, Allow, func(http.ResponseWriter, *http.Request) { disconnect() })
 	if _, err := w.Check(ctx, new(writes.Candidate)); chat.CodeOf(err) != chat.Canceled {
 		t.Errorf("after a disconnect: %v, want canceled", err)
 	}
@@ -106,7 +100,7 @@ func TestUnusableVerdictsReject(t *testing.T) {
 		`{"allow":true,"text":"` + strings.Repeat("x", 100_000) + `"}`: {Text: "hi"},
 	} {
 		for _, onFailure := range []string{Retry, Allow} {
-			if got, err := newWebhook(t, onFailure, fsm.Level4, respond(200, response)).Check(t.Context(), &m); !got.Rejected || err != nil {
+			if got, err := newWebhook(t, onFailure, respond(200, response)).Check(t.Context(), &m); !got.Rejected || err != nil {
 				t.Errorf("%.40s with on_failure %s: got %+v, %v", response, onFailure, got, err)
 			}
 		}
@@ -120,7 +114,7 @@ func TestContentCannotForceAllow(t *testing.T) {
 		for _, always := range []bool{false, true} {
 			t.Run(fmt.Sprint(status, always), func(t *testing.T) {
 				t.Parallel()
-				w := newWebhook(t, Allow, fsm.Level4, func(w http.ResponseWriter, r *http.Request) {
+				w := newWebhook(t, Allow, func(w http.ResponseWriter, r *http.Request) {
 					var m writes.Candidate
 					body, _ := io.ReadAll(r.Body)
 					_ = json.Unmarshal(body, &m)

@@ -80,7 +80,7 @@ type indexQuery struct {
 	after       position
 	limit       int
 	defaultOnly bool
-	archived    bool // find archived channels instead of active ones; feature level 5
+	archived    bool // find archived channels instead of active ones
 }
 
 func (q *indexQuery) walk(c *flat.Codec) {

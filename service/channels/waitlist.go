@@ -1,7 +1,6 @@
 package channels
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"sync"
@@ -22,9 +21,8 @@ type waitlist struct {
 	Onboarding
 	checked time.Time // when the channels were last checked for room
 
-	mu     sync.Mutex // serializes add; the other methods are called only while no worker runs
-	users  map[chat.ConvID]map[chat.UserID]bool
-	limits map[chat.ConvID]int // from the rejections, because info lacks the limit below feature level 5
+	mu    sync.Mutex // serializes add; the other methods are called only while no worker runs
+	users map[chat.ConvID]map[chat.UserID]bool
 }
 
 // add lets a user wait for a full channel. It returns false if too many users are waiting.
@@ -38,7 +36,7 @@ func (w *waitlist) add(id chat.ConvID, u chat.UserID, limit int) bool {
 		w.users[id] = make(map[chat.UserID]bool)
 		w.Logger.Warn("a default channel is full, so new users will be added when it has room", "conv", id, "advice", humanize.MemberLimit(id, limit))
 	}
-	w.users[id][u], w.limits[id] = true, limit
+	w.users[id][u] = true
 	return true
 }
 
@@ -70,7 +68,7 @@ func (w *waitlist) release(ctx context.Context) {
 				continue
 			}
 			if info.MembersMax < chat.LargeChannelMembersMax { // nobody waits at the highest limit
-				room = cmp.Or(info.MembersMax, w.limits[id]) - info.MemberCount
+				room = info.MembersMax - info.MemberCount
 			}
 		}
 		for u := range users {
@@ -83,7 +81,6 @@ func (w *waitlist) release(ctx context.Context) {
 		}
 		if len(users) == 0 {
 			delete(w.users, id)
-			delete(w.limits, id)
 		}
 	}
 }

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/service/fanout"
 	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
@@ -32,7 +31,6 @@ func (b *countedReads) ReadEach(ctx context.Context, parts []router.GroupRead, w
 func TestUpdatesNeedNoReadUnlessOneIsLost(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := sessiontest.New(t)
-		c.Do(t, fsm.RaiseLevel{To: fsm.Level2})
 		c.Room(t, "a", "bob")
 		c.Room(t, "b", "bob")
 		deps, backend := c.Deps(), &countedReads{Backend: c}
@@ -84,7 +82,6 @@ func TestUpdatesNeedNoReadUnlessOneIsLost(t *testing.T) {
 func TestUpdatesOmitWhatTheClientHasRead(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := sessiontest.New(t)
-		c.Do(t, fsm.RaiseLevel{To: fsm.Level2})
 		c.Room(t, "a", "bob")
 		c.Room(t, "b", "bob")
 		c.Say(t, "a", 1, "one")
@@ -118,7 +115,6 @@ func TestUpdatesFollowTheOptionsOfTheList(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				c := sessiontest.New(t)
-				c.Do(t, fsm.RaiseLevel{To: fsm.Level6})
 				c.Room(t, "a", "bob")
 				deps, backend := c.Deps(), &countedReads{Backend: c}
 				deps.Backend = backend

@@ -11,7 +11,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
@@ -30,10 +29,9 @@ type inbox struct {
 	ids   uint64
 }
 
-func newInbox(t *testing.T, level fsm.Level) *inbox {
+func newInbox(t *testing.T) *inbox {
 	t.Helper()
 	in := &inbox{Cluster: sessiontest.New(t), t: t}
-	in.Do(t, fsm.RaiseLevel{To: level})
 	in.Must(t, conv.Create{Conv: "a", Kind: chat.Group, Creator: "ann", Device: "d", ClientID: in.id()})
 	in.say("before bob")
 	in.live = sessiontest.Login(t, sessiontest.Config(), in.Deps(), "bob", "phone")
@@ -111,7 +109,7 @@ func (in *inbox) expect(when, text string) wire.FeedRow {
 
 func TestLastMessageFollowsEditsAndDeletions(t *testing.T) {
 	t.Parallel()
-	in := newInbox(t, fsm.Level6)
+	in := newInbox(t)
 	in.setRole(chat.Writer)
 	in.expect("with hidden history", "none")
 	first := in.say("first")
@@ -144,7 +142,7 @@ func TestLastMessageFollowsEditsAndDeletions(t *testing.T) {
 
 func TestLastMessageAndDataOfAFormerMember(t *testing.T) {
 	t.Parallel()
-	in := newInbox(t, fsm.Level6)
+	in := newInbox(t)
 	in.setRole(chat.Writer)
 	const data = `{"a":{"b":{"c":{"d":{"e":{"f":1}}}}}}` // the deepest that is allowed
 	in.alter(conv.Options{Data: data})
@@ -172,7 +170,7 @@ func TestLastMessageAndDataOfAFormerMember(t *testing.T) {
 
 func TestLastMessageExpires(t *testing.T) {
 	t.Parallel()
-	in := newInbox(t, fsm.Level6)
+	in := newInbox(t)
 	in.setRole(chat.Writer)
 	in.say("hello")
 	retain := func(ms int64) {
@@ -189,7 +187,7 @@ func TestLastMessageExpires(t *testing.T) {
 
 func TestLastMessageOfABlockedUser(t *testing.T) {
 	t.Parallel()
-	in := newInbox(t, fsm.Level6)
+	in := newInbox(t)
 	in.setRole(chat.Writer)
 	in.post(conv.Append{Text: "hello", Attachments: []chat.Attachment{{Name: "a", Reference: "1"}}})
 	direct := chat.DirectID("ann", "bob")
@@ -228,7 +226,7 @@ func (c *splitCluster) ReadEach(ctx context.Context, parts []router.GroupRead, w
 
 func TestLastMessageIsWithheldWhileABlockCannotBeChecked(t *testing.T) {
 	t.Parallel()
-	in := newInbox(t, fsm.Level6)
+	in := newInbox(t)
 	in.setRole(chat.Writer)
 	in.say("hello")
 	layout, slots := *in.Map(), shard.Spread(1)
@@ -250,24 +248,18 @@ func TestLastMessageIsWithheldWhileABlockCannotBeChecked(t *testing.T) {
 
 func TestTokenWithoutLastMessagesHidesNothing(t *testing.T) {
 	t.Parallel()
-	in := newInbox(t, fsm.Level5)
+	in := newInbox(t)
 	in.setRole(chat.Writer)
 	in.say("hello")
 	in.Room(t, "gone", "bob")
-	old, row := in.read(wire.FeedRequest{Last: true})
-	announced := func() bool {
-		d := sessiontest.Connect(t, sessiontest.Config(), in.Deps())
-		d.Send(`{"type":"hello","ref":1,"token":"cy","device":"d"}`)
-		return slices.Contains(d.Answer(1).Hello.Features, "last_message")
+	old, row := in.read(wire.FeedRequest{})
+	if row.Conv == "" || row.Last != nil {
+		t.Errorf("without last messages, the row is %+v", row)
 	}
-	if row.Conv == "" || row.Last != nil || announced() {
-		t.Errorf("at level 5, the row is %+v, and the feature is announced: %v", row, announced())
-	}
-	in.Do(t, fsm.RaiseLevel{To: fsm.Level6})
 	in.Must(t, conv.Delete{Conv: "gone", Actor: "ann", Device: "d", ClientID: in.id()})
 	f, row := in.read(wire.FeedRequest{Last: true, Token: old.Token})
-	if row.Last == nil || !slices.ContainsFunc(f.Rows, func(r wire.FeedRow) bool { return r.Deleted }) || !announced() {
-		t.Errorf("at level 6, the rows are %+v, and the feature is announced: %v", f.Rows, announced())
+	if row.Last == nil || !slices.ContainsFunc(f.Rows, func(r wire.FeedRow) bool { return r.Deleted }) {
+		t.Errorf("with last messages, the rows are %+v", f.Rows)
 	}
 	in.say("new")
 	plain, row := in.read(wire.FeedRequest{Token: f.Token})

@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
@@ -19,7 +18,7 @@ const openTicket chat.Data = `{"status":"open"}`
 
 func TestFilteredListsOfOneConnection(t *testing.T) {
 	t.Parallel()
-	in := newInbox(t, fsm.Level7)
+	in := newInbox(t)
 	in.setRole(chat.Writer)
 	d := sessiontest.Login(t, sessiontest.Config(), in.Deps(), "bob", "desk")
 	d.Send(`{"type":"feed","ref":1,"list":1,"filter":{"unread":true}}`)
@@ -61,7 +60,7 @@ func TestFilteredListsOfOneConnection(t *testing.T) {
 
 func TestUnreadFilterIncludesFollowedThreads(t *testing.T) {
 	t.Parallel()
-	in := newInbox(t, fsm.Level7)
+	in := newInbox(t)
 	in.setRole(chat.Writer)
 	root := in.Must(t, conv.Append{Conv: "a", Sender: "bob", Device: "d", ClientID: in.id(), Text: "question"}).Seq
 	in.post(conv.Append{Text: "answer", Target: root, ThreadOnly: true})
@@ -72,7 +71,7 @@ func TestUnreadFilterIncludesFollowedThreads(t *testing.T) {
 
 func TestInvalidFilters(t *testing.T) {
 	t.Parallel()
-	in, ref := newInbox(t, fsm.Level6), uint64(1)
+	in, ref := newInbox(t), uint64(1)
 	ask := func(fields, want string) {
 		t.Helper()
 		ref++
@@ -81,11 +80,9 @@ func TestInvalidFilters(t *testing.T) {
 			t.Errorf("%s: got %q, want %q", fields, r.Message, want)
 		}
 	}
-	ask(`"filter":{"unread":true}`, "level 7")
-	in.Do(t, fsm.RaiseLevel{To: fsm.Level7})
 	ask(`"filter":{"status":"open"}`, `unknown field "status"`)
 	ask(`"filter":{"kind":"ticket"}`, "direct, group or channel")
-	ask(`"filter":{"data":{"listing":{"id":17}}}`, "level 8")
+	ask(`"filter":{"data":{"listing":{"id":17}}}`, "")
 	ask(`"filter":{"data":{"status":{"$ne":"open"}}}`, "operators such as $ne are not supported")
 	ask(`"filter":{"data":{"status":[{"$ne":"open"}]}}`, "string, number, boolean or null")
 	ask(`"filter":{"data":{"status":[]}}`, "non-empty list")
@@ -105,7 +102,7 @@ func TestInvalidFilters(t *testing.T) {
 
 func TestFilterFindsFewAmongThousands(t *testing.T) {
 	t.Parallel()
-	in := newInbox(t, fsm.Level7)
+	in := newInbox(t)
 	in.live.Close()
 	in.setRole(chat.Writer)
 	in.alter(conv.Options{Data: openTicket})

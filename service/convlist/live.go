@@ -72,9 +72,6 @@ func (l *Live) Open(req *wire.FeedRequest) (closed bool, err error) {
 }
 
 func (l *Live) openList(req *wire.FeedRequest) error {
-	if err := checkFeedFilter(l.deps.Backend, req); err != nil {
-		return err
-	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if len(l.lists) >= wire.FeedListsMax {

@@ -80,7 +80,7 @@ func (a groupFeeds) hideBlockedMentions(ctx context.Context, b router.ClusterRea
 	for _, f := range a {
 		lists = append(lists, f.Rows)
 	}
-	blocking.Filter{Reader: b, Level: b.Level(), User: user, Wait: b.RoundTrip().Timeout(feedWait), Eager: eager}.Rows(ctx, lists...)
+	blocking.Filter{Reader: b, User: user, Wait: b.RoundTrip().Timeout(feedWait), Eager: eager}.Rows(ctx, lists...)
 }
 
 // shareOf returns how many rows of a page to request from one Raft group. A group rarely contributes more rows than that. Conversations are

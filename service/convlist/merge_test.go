@@ -111,7 +111,7 @@ func TestPageIsFullHoweverGroupsShareIt(t *testing.T) {
 		}
 		for _, g := range groups {
 			b.logs[g] = &fsmtest.Log{Machine: fsm.New(uint32(g), conv.New()), Store: fsmtest.NewStore()}
-			apply(g, 0, fsm.RaiseLevel{To: fsm.Level2})
+			apply(g, 0, fsm.RaiseLevel{To: fsm.LevelMax})
 		}
 		var want []chat.ConvID
 		for i := range convs {

@@ -75,7 +75,7 @@ func (l *Live) Follow(req *wire.FeedRequest, token string) {
 		p.token, p.unread = token, unreadSums{}
 	}
 	p.following = true
-	q := queryOf(l.deps.Backend, l.deps.Who.User, l.nextRequest(p))
+	q := queryOf(l.deps.Who.User, l.nextRequest(p))
 	sub := fanout.ListSubscription{Interest: fanout.InterestOf(&q), Moved: func(g shard.GroupID, u *fanout.Update) { l.feedMoved(p, g, u) }}
 	if first {
 		sub.Indexed = p.unread.indexed

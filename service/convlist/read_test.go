@@ -12,7 +12,6 @@ import (
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/service/convlist"
 	"github.com/chatnode/chatnode/service/fanout"
 	"github.com/chatnode/chatnode/service/session"
@@ -32,11 +31,6 @@ func unreadOf(f wire.Feed) (list []string) {
 func TestFeed(t *testing.T) {
 	c := sessiontest.New(t)
 	bob := sessiontest.Login(t, sessiontest.Config(), c.Deps(), "bob", "phone")
-	bob.Send(`{"type":"feed","ref":1}`)
-	if r := bob.Answer(1); r.Code != chat.Busy || r.RetryAfterMS == 0 {
-		t.Fatalf("before level 2: %+v, want busy with a time", r)
-	}
-	c.Do(t, fsm.RaiseLevel{To: fsm.Level2})
 	for i, id := range []chat.ConvID{"a", "b", "c"} {
 		c.Room(t, id, "bob")
 		c.Say(t, id, uint64(10+i), "hello")
@@ -68,7 +62,6 @@ func TestFeed(t *testing.T) {
 // TestFeedIsPushed: who has asked once learns of all that changes, on each device.
 func TestFeedIsPushed(t *testing.T) {
 	c := sessiontest.New(t)
-	c.Do(t, fsm.RaiseLevel{To: fsm.Level2})
 	deps := c.Deps()
 	phone, tablet := sessiontest.Login(t, sessiontest.Config(), deps, "bob", "phone"), sessiontest.Login(t, sessiontest.Config(), deps, "bob", "tablet")
 	both := []*sessiontest.Device{phone, tablet}
@@ -102,7 +95,6 @@ func TestFeedIsPushed(t *testing.T) {
 
 func TestAnotherReadTakesNothingFromPushes(t *testing.T) {
 	c := sessiontest.New(t)
-	c.Do(t, fsm.RaiseLevel{To: fsm.Level2})
 	deps, follows := c.Deps(), make(chan func(shard.GroupID), 1)
 	deps.Follow = func(_ chat.UserID, s fanout.ListSubscription) func() {
 		follows <- func(g shard.GroupID) { s.Moved(g, nil) }
@@ -138,7 +130,6 @@ func (d *deaf) ReadEach(ctx context.Context, reads []router.GroupRead, wait time
 // again.
 func TestFeedOfSilentGroup(t *testing.T) {
 	c := sessiontest.New(t)
-	c.Do(t, fsm.RaiseLevel{To: fsm.Level2})
 	deps, follows := c.Deps(), make(chan func(shard.GroupID), 1)
 	backend := &deaf{Backend: c, asked: make(chan struct{})}
 	deps.Backend = backend
@@ -161,7 +152,6 @@ func TestFeedOfSilentGroup(t *testing.T) {
 // FuzzFeed gives the merge what a client may hold for a token or a place.
 func FuzzFeed(f *testing.F) {
 	c := sessiontest.New(f)
-	c.Do(f, fsm.RaiseLevel{To: fsm.Level2})
 	c.Room(f, "a", "bob")
 	good, err := readFeed(f.Context(), c, "bob", &wire.FeedRequest{})
 	if err != nil || len(good.Rows) != 1 {

@@ -142,7 +142,7 @@ func TestResetsKeepAShareOfTheQuota(t *testing.T) {
 		c.burst(20, email.Normal, 4)
 
 		log := fsmtest.Log{Machine: fsm.New(1, user.New()), Store: c.rows}
-		log.Must(t, 1, fsm.RaiseLevel{To: fsm.Level6})
+		log.Must(t, 1, fsm.RaiseLevel{To: fsm.LevelMax})
 		log.Must(t, 1, user.SaveEmailUsage{Hours: c.leader.Load().Unsaved(nil)})
 		c.leader.Store(new(email.Limiter))
 		time.Sleep(23 * time.Hour)

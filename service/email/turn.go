@@ -87,7 +87,7 @@ func (l *Limiter) Answer(dst []byte, rows fsm.Reader, group uint32, req []byte) 
 // turn is one attempt's place in the queue, and then its lease of a connection.
 type turn struct {
 	request
-	cluster ReadFunc // nil once the cluster's limiter has failed to respond, for example because its leader runs release 0.5.0
+	cluster ReadFunc // nil once the cluster's limiter has failed to respond
 	own     *Limiter
 }
 

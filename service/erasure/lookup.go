@@ -3,7 +3,6 @@ package erasure
 import (
 	"cmp"
 	"context"
-	"errors"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
@@ -11,15 +10,10 @@ import (
 	"github.com/chatnode/chatnode/shard/router"
 )
 
-// EachPage calls fn for each page of a Raft group's response to q. A failure of fn does not keep it from the other pages. If the group's
-// leader is too old to search by authorship, EachPage searches by membership instead, and then returns [router.ErrOlder].
+// EachPage calls fn for each page of a Raft group's response to q. A failure of fn does not keep it from the other pages.
 func EachPage(ctx context.Context, from router.GroupReader, g shard.GroupID, q reads.ErasureQuery, fn func(*reads.Erasure) error) (failed error) {
 	for {
 		page, err := router.AskGroup(ctx, from, g, q, requestWait)
-		if q.Authors && errors.Is(err, router.ErrOlder) {
-			q.Authors, q.Indexed, q.Exhaustive, q.After, failed = false, false, true, "", cmp.Or(failed, err)
-			continue
-		}
 		if err != nil {
 			return err
 		}

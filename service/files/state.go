@@ -53,8 +53,7 @@ type Upload struct {
 	By     chat.UserID
 	Length int64
 
-	// Metadata is the value of the tus header Upload-Metadata. It must be empty below feature level 4, because earlier versions cannot
-	// decode an upload that has it.
+	// Metadata is the value of the tus header Upload-Metadata.
 	Metadata string
 }
 

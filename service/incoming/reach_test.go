@@ -7,7 +7,6 @@ import (
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
@@ -18,7 +17,6 @@ import (
 func alerts(t *testing.T) (*sessiontest.Cluster, func(key, body string) error) {
 	t.Helper()
 	c := sessiontest.New(t)
-	c.Must(t, fsm.RaiseLevel{To: fsm.Level8})
 	for _, u := range []chat.UserID{"ann", "bob", "cas", "dee"} {
 		c.Must(t, user.ImportAccount{User: u, Origin: string(u), Disabled: u == "dee"})
 	}

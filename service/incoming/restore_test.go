@@ -5,7 +5,6 @@ import (
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
@@ -13,7 +12,6 @@ import (
 
 func TestWebhookResumesAfterARestore(t *testing.T) {
 	c, ann, hash := sessiontest.New(t), &auth.Principal{User: "ann"}, hashOf("first", "secret")
-	c.Must(t, fsm.RaiseLevel{To: fsm.Level7})
 	c.Room(t, "r")
 	c.Must(t, conv.CreateWebhook{Conv: "r", Actor: "ann", Hash: hash, Cluster: "first", Name: "Alerts"})
 	node := func() *Service { return New(Deps{Backend: c, Live: func(auth.Principal) error { return nil }}) }
@@ -24,10 +22,9 @@ func TestWebhookResumesAfterARestore(t *testing.T) {
 		}
 	}
 	w, err := read(t.Context(), c, reads.WebhookQuery{Conv: "r", Hash: hash})
-	if err != nil || node().TakeOver(t.Context(), ann, "d", "r", w.ID(), sessiontest.ID(1)) == nil {
-		t.Fatalf("resumed at feature level 7: %v", err)
+	if err != nil {
+		t.Fatal(err)
 	}
-	c.Must(t, fsm.RaiseLevel{To: fsm.Level8})
 	earlier := conv.TakeOverWebhook{Conv: "r", Actor: "ann", Device: "d", ClientID: sessiontest.ID(2), ID: w.ID(), Cluster: "second"}
 	before := c.Must(t, earlier).Seq
 	for range 5 {

@@ -32,7 +32,7 @@ func newLeader(t *testing.T) *leader {
 		return read(log.Store)
 	}, func() { l.busy++ })
 	log.Machine.SetSink(l)
-	log.Must(t, fsmtest.Epoch, fsm.RaiseLevel{To: fsm.Level5})
+	log.Must(t, fsmtest.Epoch, fsm.RaiseLevel{To: fsm.LevelMax})
 	log.Must(t, fsmtest.Epoch, fsmtest.Group("team", "owner", id(1)))
 	show := fsmtest.Group("show", "owner", id(2), chat.Change{User: "admin", Role: chat.Admin})
 	for i := range 50 {

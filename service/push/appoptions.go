@@ -5,7 +5,7 @@ import "regexp"
 // appName matches a bundle ID or the ID of an Android notification channel.
 var appName = regexp.MustCompile(`^[\w.-]{1,155}$`)
 
-// AppOptions are the options of a mobile app's subscription. They require feature level 7.
+// AppOptions are the options of a mobile app's subscription.
 type AppOptions struct {
 	Topic    string `json:"topic,omitempty"`     // APNs: the app's bundle ID; the default is push.apns.topic
 	Sandbox  *bool  `json:"sandbox,omitempty"`   // APNs: the environment that issued the token; the default is push.apns.sandbox

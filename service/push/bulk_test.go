@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/fsm/user"
@@ -119,15 +118,10 @@ func TestBulkKeepsItsShare(t *testing.T) {
 func TestSweepLosesNobody(t *testing.T) {
 	require.Long(t)
 	t.Parallel()
-	for _, event := range []string{"election", "group without leader", "continuous messages", "level 4"} {
+	for _, event := range []string{"election", "group without leader", "continuous messages"} {
 		t.Run(event, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				w := newTestCluster(t)
-				if event == "level 4" {
-					w.stop()
-					w.level = fsm.Level4
-					w.start()
-				}
 				users, g := w.town(2*pageRows+1, pageRows/10), w.m.GroupOfKey("town")
 				w.sweepDelay.Store(int64(2 * cursorInterval))
 				w.set(func() { w.failing[3-g] = event == "group without leader" })

@@ -45,7 +45,6 @@ type testCluster struct {
 	log       strings.Builder // warnings
 	users     *usersearch.Directory
 	stop      func()
-	level     fsm.Level
 	perSecond int
 	change    func(*Deps) // applied by start; may be nil
 
@@ -73,13 +72,13 @@ func newTestCluster(t *testing.T) *testCluster {
 	t.Helper()
 	const groups = 2
 	all := []shard.Group{{ID: 0, Epoch: 1}, {ID: 1, Epoch: 1}, {ID: 2, Epoch: 1}}
-	m, err := shard.New(shard.Map{Cluster: "c", Epoch: 1, Level: 2, Groups: all}, shard.Spread(groups))
+	m, err := shard.New(shard.Map{Cluster: "c", Epoch: 1, Level: uint32(fsm.LevelMax), Groups: all}, shard.Spread(groups))
 	if err != nil {
 		t.Fatal(err)
 	}
 	w := &testCluster{
-		answers: func(*Target, chat.ConvID) Outcome { return Outcome{} },
-		level:   fsm.LevelMax, perSecond: 100, users: usersearch.NewDirectory(),
+		answers:   func(*Target, chat.ConvID) Outcome { return Outcome{} },
+		perSecond: 100, users: usersearch.NewDirectory(),
 		T: t, m: m, logs: map[shard.GroupID]*fsmtest.Log{}, active: map[chat.UserID][]chat.DeviceID{}, failing: map[shard.GroupID]bool{},
 		told: map[string][]chat.Seq{}, badges: map[chat.UserID]uint64{}, followers: map[*func()]struct{}{}, posted: map[chat.ConvID][]chat.Seq{},
 	}
@@ -97,7 +96,7 @@ func newTestCluster(t *testing.T) *testCluster {
 // start begins to lead all groups, as a node does that knows nothing of before.
 func (w *testCluster) start() {
 	deps := Deps{
-		Level: func() fsm.Level { return w.level }, Led: func() []shard.GroupID { return []shard.GroupID{0, 1, 2} },
+		Led:     func() []shard.GroupID { return []shard.GroupID{0, 1, 2} },
 		View:    func(g shard.GroupID) (View, error) { return w.view(g), nil },
 		Propose: func(_ context.Context, g shard.GroupID, c fsm.Command) error { return w.do(g, c) },
 		Active: func(_ shard.GroupID, u chat.UserID) []chat.DeviceID {
@@ -275,9 +274,6 @@ func (w *testCluster) do(g shard.GroupID, c fsm.Command) error {
 	defer w.mu.Unlock()
 	if w.failing[g] {
 		return chat.E("propose", chat.Unavailable, "the group has no leader", nil)
-	}
-	if fsm.LevelOf(c.Tag()) > w.level {
-		w.Errorf("%T was proposed at feature level %d", c, w.level)
 	}
 	res, err := w.logs[g].Apply(time.Now().UnixMilli()+w.clockOff.Load(), c)
 	if err == nil {

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/internal/mono"
@@ -33,12 +32,9 @@ func (w *testCluster) trafficOf(action func()) (got traffic) {
 
 func TestNotificationCostIsIndependentOfAccountsAndConversations(t *testing.T) {
 	t.Parallel()
-	cost := func(level fsm.Level, others int) (got traffic) {
+	cost := func(others int) (got traffic) {
 		synctest.Test(t, func(t *testing.T) {
 			w := newTestCluster(t)
-			w.stop()
-			w.level = level
-			w.start()
 			w.must("ann", user.SetProfile{User: "ann", Profile: []byte(`{"name":"Ann Smith"}`)})
 			for i := range others {
 				id, u := chat.ConvID(fmt.Sprint("c", i)), chat.UserID(fmt.Sprint("u", i))
@@ -58,8 +54,7 @@ func TestNotificationCostIsIndependentOfAccountsAndConversations(t *testing.T) {
 		})
 		return got
 	}
-	few, many := cost(fsm.LevelMax, 50), cost(fsm.LevelMax, 500)
-	t.Logf("50: %+v, 500: %+v, 500 at feature level 5: %+v", few, many, cost(fsm.Level5, 500))
+	few, many := cost(50), cost(500)
 	if many.requests != few.requests || many.responseBytes > few.responseBytes*5/4 { // larger numbers take more bytes
 		t.Errorf("a notification costs %+v with 50 other accounts and unread conversations, and %+v with 500", few, many)
 	}

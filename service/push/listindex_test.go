@@ -51,7 +51,7 @@ func dormantConversation(t *testing.T, kind chat.Kind, event string, settings co
 		create.Conv, create.Title = chat.DirectID("ann", "bob"), ""
 	}
 	in := create.Conv
-	do(fsm.RaiseLevel{To: fsm.Level6})
+	do(fsm.RaiseLevel{To: fsm.LevelMax})
 	do(create)
 	own := do(fsmtest.Send(in, "bob", fsmtest.IDv4(2), "question"))
 	send := fsmtest.Send(in, "ann", fsmtest.IDv4(3), "answer")

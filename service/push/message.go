@@ -144,7 +144,7 @@ func (w *Worker) isStale(ctx context.Context, u chat.UserID, r *reads.FeedRow, s
 // at `seq` is addressed to the user.
 func (w *Worker) newest(ctx context.Context, u chat.UserID, n *news, seq chat.Seq, addressed bool) (*present, error) {
 	q := reads.Query{Conv: n.Conv, User: u, Mode: reads.Before, Seq: seq + 1, Limit: newestMax, Freshness: reads.Freshness{Level: wire.Leader}}
-	timeline := !addressed && n.Erased > 0 // otherwise the older query, supported at every feature level, is enough
+	timeline := !addressed && n.Erased > 0 // otherwise the simpler query is enough
 	for range pagesMax {
 		p, err := router.Ask(ctx, w.deps.Router, reads.MessagesQuery{Query: q, Timeline: timeline})
 		if err != nil {

@@ -137,7 +137,7 @@ func (w *Worker) markNotified(ctx context.Context, t *task, s *state, told []use
 	// subscribed, because the scanner skipped it.
 	unrecorded := slices.DeleteFunc(slices.Clone(told), func(n user.News) bool { _, ok := s.told[n.Conv]; return ok })
 	if len(unrecorded) > 0 {
-		if err := w.deps.Propose(ctx, t.group, w.medium.dueCommand(w.deps.Level(), unrecorded, true)); err != nil {
+		if err := w.deps.Propose(ctx, t.group, w.medium.due(unrecorded, true)); err != nil {
 			return err
 		}
 	}

@@ -141,7 +141,7 @@ func TestCheck(t *testing.T) {
 // TestManyNotes: a new leader finds the one user who is to be told behind many who have been.
 func TestManyNotes(t *testing.T) {
 	l := fsmtest.Log{Machine: fsm.New(1, user.New()), Store: fsmtest.NewStore()}
-	l.Must(t, 1, fsm.RaiseLevel{To: fsm.Level2})
+	l.Must(t, 1, fsm.RaiseLevel{To: fsm.LevelMax})
 	for i := range rowsAtOnce + 1 {
 		l.Must(t, 1, user.SetTarget{User: chat.UserID(fmt.Sprint("user", i)), Device: "phone", Target: []byte("{}")})
 	}
@@ -259,7 +259,7 @@ func (v feedView) Index() uint64 { return v.index }
 // TestManyConversations: a hook gets the entries of all conversations that have changed, however many.
 func TestManyConversations(t *testing.T) {
 	g := oneGroup{Log: &fsmtest.Log{Machine: fsm.New(1, conv.New()), Store: fsmtest.NewStore()}}
-	g.Must(t, fsmtest.Epoch, fsm.RaiseLevel{To: fsm.Level2})
+	g.Must(t, fsmtest.Epoch, fsm.RaiseLevel{To: fsm.LevelMax})
 	const many = reads.FeedRowsMax + 1
 	for i := range uint64(many) {
 		g.Must(t, fsmtest.Epoch, fsmtest.Group(chat.ConvID(fmt.Sprint("g", i)), "ann", fsmtest.IDv4(i+1)))

@@ -153,7 +153,7 @@ func (b *batch) record(ctx context.Context, deps *Deps, m *medium) error {
 func (b *batch) propose(ctx context.Context, deps *Deps, m *medium, all []user.News, bulk bool) error {
 	all = slices.DeleteFunc(slices.Clone(all), func(n user.News) bool { return !b.subscribed[n.User] })
 	for news := range slices.Chunk(all, user.NewsMax) {
-		result, err := deps.Router.ProposeWait(ctx, string(news[0].User), fsm.Encode(nil, m.dueCommand(deps.Level(), news, bulk)))
+		result, err := deps.Router.ProposeWait(ctx, string(news[0].User), fsm.Encode(nil, m.due(news, bulk)))
 		if err != nil {
 			return err
 		}

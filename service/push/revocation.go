@@ -14,7 +14,7 @@ import (
 
 // A push subscription or webhook is valid only as long as the credential that registered it. The device under which it is stored does not
 // identify that credential, because callers choose the device freely. The stored JSON therefore also records the creator. The state machine
-// does not interpret the JSON, and older releases ignore the extra field, so this works at every feature level.
+// does not interpret the JSON.
 
 // creator identifies the credential that registered a subscription.
 type creator struct {

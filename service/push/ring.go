@@ -66,7 +66,7 @@ func (w *Worker) ringMessage(ctx context.Context, u chat.UserID, n *news) ([]mes
 
 // newCall returns the conversation's call if it began after the entry `seen`, and otherwise nil.
 func (s *Scanner) newCall(a *reads.Absent, seen chat.Seq) (*chat.Call, error) {
-	if s.medium.email || s.deps.Level() < fsm.Level9 {
+	if s.medium.email {
 		return nil, nil //nolint:nilnil // no call
 	}
 	call, err := a.ActiveCall()

@@ -6,7 +6,6 @@ import (
 	"testing/synctest"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
@@ -15,18 +14,8 @@ import (
 )
 
 func TestAmbiguousSenderNameShowsTheUserID(t *testing.T) {
-	for _, level := range []fsm.Level{fsm.Level5, fsm.LevelMax} {
-		t.Run(fmt.Sprint("level ", level), func(t *testing.T) { testSenderNames(t, level) })
-	}
-}
-
-func testSenderNames(t *testing.T, level fsm.Level) {
-	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		w := newTestCluster(t)
-		w.stop()
-		w.level = level
-		w.start()
 		rename := func(u chat.UserID, name string) {
 			w.must(string(u), user.SetProfile{User: u, Profile: fmt.Appendf(nil, `{"name":%q}`, name)})
 		}
@@ -61,7 +50,7 @@ func TestListIndexComparesNamesWithinTheConversation(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newTestCluster(t)
 		w.stop()
-		w.level, w.m.ListIndex = fsm.LevelMax, 1
+		w.m.ListIndex = 1
 		w.start()
 		for _, u := range []chat.UserID{"ann", "eve"} {
 			w.must(string(u), user.SetProfile{User: u, Profile: []byte(`{"name":"Ann Smith"}`)})

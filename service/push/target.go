@@ -42,8 +42,8 @@ type Target struct {
 	Secret   string `json:"secret,omitempty"`   // the key for signing webhook requests
 	Retract  bool   `json:"retract,omitempty"`  // retract notifications whose messages have been read
 	Notices  bool   `json:"notices,omitempty"`  // for a webhook: send notifications instead of all entries
-	Locale   string `json:"locale,omitempty"`   // the language of notifications, as a BCP 47 tag; stored from feature level 4
-	Shared   bool   `json:"shared,omitempty"`   // the device has several accounts; requires feature level 8
+	Locale   string `json:"locale,omitempty"`   // the language of notifications, as a BCP 47 tag
+	Shared   bool   `json:"shared,omitempty"`   // the device has several accounts
 
 	AppOptions
 }

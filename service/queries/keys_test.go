@@ -31,7 +31,6 @@ func (l *slowLeader) Read(ctx context.Context, req []byte) ([]byte, error) {
 func TestLogsOfKeysHaveAllThatIsCommitted(t *testing.T) {
 	t.Parallel()
 	committed := sessiontest.New(t)
-	committed.Must(t, fsm.RaiseLevel{To: fsm.Level3})
 	begin := conv.Statement{Text: base64.RawURLEncoding.EncodeToString(slices.Concat([]byte{1}, make([]byte, 112), []byte{1, 0, 0}))}
 	req := new(wire.KeysRequest)
 	for _, u := range []chat.UserID{"ann", "bob"} {

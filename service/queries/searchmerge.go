@@ -110,7 +110,7 @@ func (s *searchMerge) add(ctx context.Context, reads []router.GroupRead) error {
 	}
 	if s.query.Mentions {
 		wait := s.backend.RoundTrip().Timeout(searchWait)
-		hits = blocking.Filter{Reader: s.backend, Level: s.backend.Level(), User: s.query.User, Wait: wait}.Hits(ctx, hits)
+		hits = blocking.Filter{Reader: s.backend, User: s.query.User, Wait: wait}.Hits(ctx, hits)
 	}
 	s.hits = append(s.hits, hits...)
 	slices.SortFunc(s.hits, func(a, b chat.Hit) int { return search.PlaceOf(&a).Compare(search.PlaceOf(&b)) })

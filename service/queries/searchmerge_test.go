@@ -43,7 +43,7 @@ func newSearchedLogs(t *testing.T, groupOf func() shard.GroupID) *searchedLogs {
 	heads := make(map[shard.GroupID]chat.Seq)
 	for _, g := range searchedGroups {
 		b.logs[g], heads[g] = &fsmtest.Log{Machine: fsm.New(uint32(g), conv.New()), Store: fsmtest.NewStore()}, 1
-		apply(g, fsmtest.Epoch, fsm.RaiseLevel{To: fsm.Level2})
+		apply(g, fsmtest.Epoch, fsm.RaiseLevel{To: fsm.LevelMax})
 		apply(g, fsmtest.Epoch, fsmtest.Group(room(g), "ann", fsmtest.ID(fsmtest.Epoch, 1)))
 	}
 	for i := range uint64(100) {

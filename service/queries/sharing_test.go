@@ -9,7 +9,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/service/queries"
@@ -73,7 +72,6 @@ func TestWhoSeesWhom(t *testing.T) {
 	c.Room(t, "a", "bob", "cas")
 	c.Must(t, conv.Append{Conv: chat.DirectID("ann", "bob"), Sender: "ann", Device: "d", ClientID: sessiontest.ID(1), Text: "hello", Direct: "bob"})
 	c.Must(t, conv.Append{Conv: chat.DirectID("ann", "dan"), Sender: "ann", Device: "d", ClientID: sessiontest.ID(2), Text: "hello", Direct: "dan"})
-	c.Do(t, fsm.RaiseLevel{To: fsm.Level2})
 	c.Must(t, conv.SetMark{Conv: chat.DirectID("ann", "dan"), User: "dan", Device: "d", Mask: rows.Blocks, Flags: rows.Blocks})
 	sharing := queries.NewSharing(c)
 	defer sharing.Close()

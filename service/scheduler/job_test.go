@@ -47,11 +47,17 @@ func (view) Close() error { return nil }
 
 func run(t *testing.T, test func(*cluster)) {
 	t.Helper()
+	runFrom(t, fsm.LevelMax, test)
+}
+
+// runFrom starts the Raft group at a feature level. The test must raise it before any item is due.
+func runFrom(t *testing.T, level fsm.Level, test func(*cluster)) {
+	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		c := &cluster{t: t, rows: fsmtest.NewStore()}
 		c.log = fsmtest.Log{Machine: fsm.New(1, conv.New(), user.New()), Store: c.rows}
 		c.Service = scheduler.Service{Backend: c, Sender: writes.NewSender(writes.SenderDeps{Backend: c})}
-		c.do(fsm.RaiseLevel{To: fsm.Level7}, fsmtest.Group("tea", "ann", fsmtest.IDv4(1)), fsmtest.Group("soup", "ann", fsmtest.IDv4(2)))
+		c.do(fsm.RaiseLevel{To: level}, fsmtest.Group("tea", "ann", fsmtest.IDv4(1)), fsmtest.Group("soup", "ann", fsmtest.IDv4(2)))
 		job := &scheduler.Job{Service: c.Service, Notify: c.notify, Host: leaderjob.Host{
 			Level: c.Level, Led: func() []shard.GroupID { return []shard.GroupID{1} }, View: c.view, Logger: slog.New(slog.DiscardHandler),
 		}}
@@ -62,7 +68,7 @@ func run(t *testing.T, test func(*cluster)) {
 	})
 }
 
-func (*cluster) Level() fsm.Level { return fsm.Level7 }
+func (*cluster) Level() fsm.Level { return fsm.LevelMax }
 
 func (*cluster) Clock() *clustertime.Clock { return nil }
 
@@ -231,22 +237,20 @@ func TestRetriedMessageIsNotOvertaken(t *testing.T) {
 }
 
 func TestMessagesWithOneTimeKeepTheirOrder(t *testing.T) {
-	for level, want := range map[fsm.Level][]uint64{fsm.Level7: {1, 2, 3, 4}, fsm.Level8: {3, 4, 1, 2}} {
-		run(t, func(c *cluster) {
-			item := chat.Scheduled{Kind: chat.ScheduledMessage, Conv: "tea", Text: "hi", DueMS: time.Now().Add(time.Second).UnixMilli()}
-			for _, n := range []uint64{3, 4, 1, 2} { // the first one predates the upgrade
-				c.do(user.SaveScheduled{User: "ann", ID: fsmtest.IDv4(n), Content: item}, fsm.RaiseLevel{To: level})
+	runFrom(t, fsm.Level7, func(c *cluster) {
+		item := chat.Scheduled{Kind: chat.ScheduledMessage, Conv: "tea", Text: "hi", DueMS: time.Now().Add(time.Second).UnixMilli()}
+		for _, n := range []uint64{3, 4, 1, 2} { // the first one predates the upgrade
+			c.do(user.SaveScheduled{User: "ann", ID: fsmtest.IDv4(n), Content: item}, fsm.RaiseLevel{To: fsm.LevelMax})
+		}
+		item.Text = "edited"
+		c.do(user.SaveScheduled{User: "ann", ID: fsmtest.IDv4(4), Base: 1, Content: item})
+		time.Sleep(time.Minute)
+		for i, n := range []uint64{3, 4, 1, 2} {
+			if got, err := c.Get(c.t.Context(), "ann", fsmtest.IDv4(n)); err != nil || got.Seq != chat.Seq(i+2) {
+				c.t.Errorf("message %d is %+v, %v", i+1, got, err)
 			}
-			item.Text = "edited"
-			c.do(user.SaveScheduled{User: "ann", ID: fsmtest.IDv4(4), Base: 1, Content: item})
-			time.Sleep(time.Minute)
-			for i, n := range want {
-				if got, err := c.Get(c.t.Context(), "ann", fsmtest.IDv4(n)); err != nil || got.Seq != chat.Seq(i+2) {
-					c.t.Errorf("level %d: message %d is %+v, %v", level, i+1, got, err)
-				}
-			}
-		})
-	}
+		}
+	})
 }
 
 func TestMistypedConversationIsRejected(t *testing.T) {
@@ -281,7 +285,7 @@ func BenchmarkIdleRound(b *testing.B) {
 	for index := range uint64(1_000_000 / chat.ScheduledMax) {
 		var batch fsm.BatchWriter
 		if index == 0 {
-			batch.Add(chat.Salt{1}, fsm.Encode(nil, fsm.RaiseLevel{To: fsm.Level6}))
+			batch.Add(chat.Salt{1}, fsm.Encode(nil, fsm.RaiseLevel{To: fsm.LevelMax}))
 		}
 		for n := range uint64(chat.ScheduledMax) {
 			item := chat.Scheduled{Kind: chat.ScheduledReminder, Text: "tea", DueMS: fsmtest.Epoch + int64(n+1)*60_000}

@@ -19,6 +19,8 @@ const (
 	queryWire     = 2
 	prefixWire    = 3
 	operatorsWire = 5
+	joinedWire    = 6
+	publicWire    = 7
 	timeWire      = 2
 	threadsWire   = 5
 )
@@ -111,10 +113,10 @@ func (q Query) Request() ([]byte, error) {
 		h.Wire = operatorsWire
 	}
 	if q.Joined {
-		h.Wire = uint8(fsm.Level6)
+		h.Wire = joinedWire
 	}
 	if q.Public {
-		h.Wire = uint8(fsm.Level7)
+		h.Wire = publicWire
 	}
 	b, err := h.Append(make([]byte, 0, 256))
 	q.Limit = min(max(q.Limit, 1), HitsMax)
@@ -211,5 +213,5 @@ func hitFields(h *chat.Hit, f *fsm.Codec) {
 		fsm.Uint(f, 1, &s.From, chat.TextBytesMax)
 		fsm.Uint(f, 2, &s.To, chat.TextBytesMax)
 	})
-	fsm.Uint(f, 9, &h.OriginalTimeMS, math.MaxInt64) // always 0, and so omitted, below feature level 5
+	fsm.Uint(f, 9, &h.OriginalTimeMS, math.MaxInt64) // omitted if 0
 }

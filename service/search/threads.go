@@ -14,7 +14,7 @@ import (
 // threadsOption marks a search request as a [ThreadsQuery], like [timeOption].
 const threadsOption = 2
 
-// ThreadsQuery asks a Raft group for the threads that a user follows. It requires feature level 5.
+// ThreadsQuery asks a Raft group for the threads that a user follows.
 type ThreadsQuery struct {
 	User  chat.UserID
 	After ThreadCursor

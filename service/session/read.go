@@ -77,7 +77,7 @@ func (s *Session) answer(req wire.Request, fetch fetcher, l *readQueue, at readS
 }
 
 func (s *Session) search(ctx context.Context, req *wire.SearchRequest) (*wire.Reply, error) {
-	q, err := queries.SearchQuery(req, &s.who, s.deps.Backend.Level())
+	q, err := queries.SearchQuery(req, &s.who)
 	if err != nil {
 		return nil, err
 	}

@@ -32,7 +32,7 @@ type unreadable struct {
 
 func (u *unreadable) Map() *shard.Map { return u.placement }
 
-func (*unreadable) Level() fsm.Level { return fsm.Level4 }
+func (*unreadable) Level() fsm.Level { return fsm.LevelMax }
 
 func (u *unreadable) ReadEach(context.Context, []router.GroupRead, time.Duration) error {
 	return chat.E("read", u.code, "the index is unreadable", nil)

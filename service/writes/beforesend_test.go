@@ -7,14 +7,13 @@ import (
 	"testing"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
 	"github.com/chatnode/chatnode/service/writes"
 )
 
-func withCheck(t *testing.T, level fsm.Level, check sessiontest.CheckFunc) *asker {
+func withCheck(t *testing.T, check sessiontest.CheckFunc) *asker {
 	t.Helper()
-	c := twoRooms(t, level)
+	c := twoRooms(t)
 	deps := c.Deps()
 	deps.Sender = writes.NewSender(writes.SenderDeps{Backend: c, BeforeSend: check})
 	return newAsker(t, deps, "ann")
@@ -23,7 +22,7 @@ func withCheck(t *testing.T, level fsm.Level, check sessiontest.CheckFunc) *aske
 // The check of the first message finishes only after the checks of the later requests have started.
 func TestChecksOverlapAndKeepOrder(t *testing.T) {
 	editChecked := make(chan struct{})
-	ann := withCheck(t, fsm.Level4, func(ctx context.Context, m *writes.Candidate) (writes.Verdict, error) {
+	ann := withCheck(t, func(ctx context.Context, m *writes.Candidate) (writes.Verdict, error) {
 		switch m.Text {
 		case "first":
 			select {
@@ -47,7 +46,7 @@ func TestChecksOverlapAndKeepOrder(t *testing.T) {
 }
 
 func TestVerdictsApplyToSendsEditsAndForwards(t *testing.T) {
-	ann := withCheck(t, fsm.Level4, func(_ context.Context, m *writes.Candidate) (writes.Verdict, error) {
+	ann := withCheck(t, func(_ context.Context, m *writes.Candidate) (writes.Verdict, error) {
 		return writes.Verdict{Rejected: strings.Contains(m.Text, "tea"), Reason: m.Type, Rewritten: true, Text: "***"}, nil
 	})
 	for i, c := range []struct{ frame, fields, reason string }{
@@ -70,36 +69,30 @@ func TestVerdictsApplyToSendsEditsAndForwards(t *testing.T) {
 }
 
 func TestReactionsAreChecked(t *testing.T) {
-	for level, retry := range map[fsm.Level]chat.Code{fsm.Level4: chat.Conflict, fsm.Level5: chat.OK} {
-		var calls atomic.Int32
-		queued := make(chan struct{})
-		ann := withCheck(t, level, func(_ context.Context, m *writes.Candidate) (writes.Verdict, error) {
-			if m.Type != "send" || !m.Reaction || m.Target != 2 {
-				t.Errorf("the request is %+v", m)
-			}
-			<-queued
-			return writes.Verdict{Rejected: calls.Add(1) > 1}, nil
-		})
-		const react = `"conv":"a","target":2,"text":`
-		refs := []uint64{ann.start(1, "react", react+`"nice"`), ann.start(2, "react", react+`""`), ann.start(3, "react", react+`"👍🏽"`)}
-		close(queued)
-		for i, ref := range refs {
-			if r := ann.Answer(ref); r.Ack.Seq != chat.Seq(3+i) {
-				t.Errorf("reaction %d has the sequence number %d: %s", i, r.Ack.Seq, r.Message)
-			}
+	var calls atomic.Int32
+	queued := make(chan struct{})
+	ann := withCheck(t, func(_ context.Context, m *writes.Candidate) (writes.Verdict, error) {
+		if m.Type != "send" || !m.Reaction || m.Target != 2 {
+			t.Errorf("the request is %+v", m)
 		}
-		for i, text := range []string{`"555-0100"`, `"👍555"`, `"5️⃣5️⃣5️⃣"`} {
-			ann.want(chat.Forbidden, uint64(10+i), "react", react+text)
+		<-queued
+		return writes.Verdict{Rejected: calls.Add(1) > 1}, nil
+	})
+	const react = `"conv":"a","target":2,"text":`
+	refs := []uint64{ann.start(1, "react", react+`"nice"`), ann.start(2, "react", react+`""`), ann.start(3, "react", react+`"👍🏽"`)}
+	close(queued)
+	for i, ref := range refs {
+		if r := ann.Answer(ref); r.Ack.Seq != chat.Seq(3+i) {
+			t.Errorf("reaction %d has the sequence number %d: %s", i, r.Ack.Seq, r.Message)
 		}
-		ann.want(retry, 1, "react", react+`"nice"`) // it is stored, so it must not be reported as rejected
-		if level < fsm.Level5 {
-			ann.want(chat.Invalid, 20, "react", react+`"🎉","action":"add"`)
-			continue
-		}
-		ann.want(chat.Forbidden, 20, "react", react+`"rude","action":"add"`)
-		ann.want(chat.OK, 21, "react", react+`"rude","action":"remove"`)
-		if r := ann.Answer(ann.start(22, "react", react+`"🎉","action":"add"`)); r.Ack.Seq != 6 {
-			t.Errorf("an addition after a removal without effect gets %+v, want the sequence number 6", r.Ack)
-		}
+	}
+	for i, text := range []string{`"555-0100"`, `"👍555"`, `"5️⃣5️⃣5️⃣"`} {
+		ann.want(chat.Forbidden, uint64(10+i), "react", react+text)
+	}
+	ann.want(chat.OK, 1, "react", react+`"nice"`) // it is stored, so it must not be reported as rejected
+	ann.want(chat.Forbidden, 20, "react", react+`"rude","action":"add"`)
+	ann.want(chat.OK, 21, "react", react+`"rude","action":"remove"`)
+	if r := ann.Answer(ann.start(22, "react", react+`"🎉","action":"add"`)); r.Ack.Seq != 6 {
+		t.Errorf("an addition after a removal without effect gets %+v, want the sequence number 6", r.Ack)
 	}
 }

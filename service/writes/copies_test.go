@@ -4,7 +4,6 @@ import (
 	"testing"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/internal/testkit/copytest"
@@ -36,19 +35,16 @@ func TestForwardCarriesEveryField(t *testing.T) {
 }
 
 func TestReportCarriesEveryField(t *testing.T) {
-	for level, newer := range map[fsm.Level]string{fsm.Level4: "Data Preview Mentions Everyone Forward Webhook Buttons", fsm.Level5: "Buttons", fsm.Level8: ""} {
-		copytest.Message(t, copytest.Omitted{
-			"Click Poll PollClosed":         "the text has the label or the options",
-			"Call":                          "the text has the outcome",
-			copytest.Bookkeeping:            "not content",
-			"OriginalTimeMS":                "the read of the source has already put it in TimeMS",
-			"Target Thread ThreadOnly More": "a report shows one message at one time",
-			newer:                           "not part of the stored format at this level",
-		}, func(e *chat.Entry) any {
-			from, src := sourceOf(e)
-			return reportOf(level, from, src, "").Encode()
-		})
-	}
+	copytest.Message(t, copytest.Omitted{
+		"Click Poll PollClosed":         "the text has the label or the options",
+		"Call":                          "the text has the outcome",
+		copytest.Bookkeeping:            "not content",
+		"OriginalTimeMS":                "the read of the source has already put it in TimeMS",
+		"Target Thread ThreadOnly More": "a report shows one message at one time",
+	}, func(e *chat.Entry) any {
+		from, src := sourceOf(e)
+		return reportOf(from, src, "").Encode()
+	})
 }
 
 func TestBeforeSendRequestCarriesEveryField(t *testing.T) {

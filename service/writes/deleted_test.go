@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/service/session"
@@ -14,11 +13,10 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// annAt logs ann in at a level, and returns a function that sends the fields of a frame under the id n and waits for the answer.
-func annAt(t *testing.T, level fsm.Level) (*sessiontest.Cluster, func(n uint64, fields string) wire.Reply) {
+// loginAnn logs ann in, and returns a function that sends the fields of a frame under the id n and waits for the answer.
+func loginAnn(t *testing.T) (*sessiontest.Cluster, func(n uint64, fields string) wire.Reply) {
 	t.Helper()
 	c := sessiontest.New(t)
-	c.Must(t, fsm.RaiseLevel{To: level})
 	c.Room(t, "r")
 	d, ref := sessiontest.Login(t, new(session.DefaultConfig()), c.Deps(), "ann", "d"), uint64(0)
 	return c, func(n uint64, fields string) wire.Reply {
@@ -31,7 +29,7 @@ func annAt(t *testing.T, level fsm.Level) (*sessiontest.Cluster, func(n uint64, 
 // A release before level 3 did not block the direct conversations of a user whom it deleted.
 func TestMessageToUserDeletedEarlier(t *testing.T) {
 	t.Parallel()
-	c, ask := annAt(t, fsm.Level2)
+	c, ask := loginAnn(t)
 	c.Must(t, user.Register{User: "bob"})
 	c.Must(t, conv.Append{Conv: "d~ann~bob", Direct: "bob", Sender: "ann", Device: "d", ClientID: sessiontest.ID(1), Text: "tea"})
 	c.Must(t, user.DeleteUser{User: "bob"})
@@ -46,37 +44,35 @@ func TestMessageToUserDeletedEarlier(t *testing.T) {
 
 func TestRetriesOutliveADeletedUser(t *testing.T) {
 	t.Parallel()
-	for _, level := range []fsm.Level{fsm.Level2, fsm.Level3} {
-		c, ask := annAt(t, level)
-		c.Must(t, user.Register{User: "bob"})
-		requests := []string{
-			`"type":"create","conv":"new","kind":"group","members":[{"user":"bob","role":"writer"}]`,
-			`"type":"create","kind":"direct","to":"bob"`,
-			`"type":"members","conv":"r","changes":[{"user":"bob","role":"owner"}]`,
-			`"type":"send","to":"bob","text":"tea"`,
+	c, ask := loginAnn(t)
+	c.Must(t, user.Register{User: "bob"})
+	requests := []string{
+		`"type":"create","conv":"new","kind":"group","members":[{"user":"bob","role":"writer"}]`,
+		`"type":"create","kind":"direct","to":"bob"`,
+		`"type":"members","conv":"r","changes":[{"user":"bob","role":"owner"}]`,
+		`"type":"send","to":"bob","text":"tea"`,
+	}
+	var first []chat.Seq
+	for n, fields := range requests {
+		first = append(first, ask(uint64(100+n), fields).Ack.Seq)
+	}
+	c.Must(t, user.DeleteUser{User: "bob"})
+	ask(200, `"type":"members","conv":"r","changes":[{"user":"bob","role":"none"}]`)
+	for n, fields := range requests {
+		if r := ask(uint64(100+n), fields); !r.Ack.Dup || r.Ack.Seq != first[n] {
+			t.Errorf("a retry of %s: %q and seq %d, want seq %d", fields, r.Code, r.Ack.Seq, first[n])
 		}
-		var first []chat.Seq
-		for n, fields := range requests {
-			first = append(first, ask(uint64(100+n), fields).Ack.Seq)
-		}
-		c.Must(t, user.DeleteUser{User: "bob"})
-		ask(200, `"type":"members","conv":"r","changes":[{"user":"bob","role":"none"}]`)
-		for n, fields := range requests {
-			if r := ask(uint64(100+n), fields); !r.Ack.Dup || r.Ack.Seq != first[n] {
-				t.Errorf("level %d, a retry of %s: %q and seq %d, want seq %d", level, fields, r.Code, r.Ack.Seq, first[n])
-			}
-		}
-		for _, fields := range []string{strings.Replace(requests[0], "new", "newer", 1), requests[2]} {
-			if r := ask(300, fields); r.Code != chat.Forbidden {
-				t.Errorf("level %d, %s under a new id: %q, want forbidden", level, fields, r.Code)
-			}
+	}
+	for _, fields := range []string{strings.Replace(requests[0], "new", "newer", 1), requests[2]} {
+		if r := ask(300, fields); r.Code != chat.Forbidden {
+			t.Errorf("%s under a new id: %q, want forbidden", fields, r.Code)
 		}
 	}
 }
 
 func TestOnlyTheFirstDirectMessageReadsAnAccount(t *testing.T) {
 	t.Parallel()
-	c, ask := annAt(t, fsm.Level3)
+	c, ask := loginAnn(t)
 	before := c.Reads()
 	for n := range uint64(5) {
 		ask(n, `"type":"send","conv":"r","text":"tea"`)
@@ -89,7 +85,7 @@ func TestOnlyTheFirstDirectMessageReadsAnAccount(t *testing.T) {
 
 func TestOnlyNewOwnersWaitForAccounts(t *testing.T) {
 	t.Parallel()
-	c, ask := annAt(t, fsm.Level3)
+	c, ask := loginAnn(t)
 	c.FailReads(chat.E("read", chat.Unavailable, "", nil))
 	n := uint64(0)
 	for fields, want := range map[string]chat.Code{

@@ -13,7 +13,6 @@ import (
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/safedial"
 	"github.com/chatnode/chatnode/service/linkpreview"
 	"github.com/chatnode/chatnode/service/session"
@@ -55,10 +54,9 @@ func (a *asker) newest(conv chat.ConvID) *chat.Entry {
 }
 
 // twoRooms has ann's message 2 in the room a, which she shares with bob, and the room b of ann, bob and cy.
-func twoRooms(t *testing.T, level fsm.Level) *sessiontest.Cluster {
+func twoRooms(t *testing.T) *sessiontest.Cluster {
 	t.Helper()
 	c := sessiontest.New(t)
-	c.Do(t, fsm.RaiseLevel{To: level})
 	c.Room(t, "a", "bob")
 	c.Room(t, "b", "bob", "cy")
 	c.Say(t, "a", 1, "tea?")
@@ -68,7 +66,7 @@ func twoRooms(t *testing.T, level fsm.Level) *sessiontest.Cluster {
 const fromA = `"forward":{"conv":"a","seq":2}`
 
 func TestForwardTellsOnlyWhatReadersMayKnow(t *testing.T) {
-	deps := twoRooms(t, fsm.Level3).Deps()
+	deps := twoRooms(t).Deps()
 	ann, bob, cy := newAsker(t, deps, "ann"), newAsker(t, deps, "bob"), newAsker(t, deps, "cy")
 	ann.want(chat.OK, 1, "edit", `"conv":"a","target":2,"text":"tea, @cy?","mentions":["cy"]`)
 	for i, tt := range []struct {
@@ -98,7 +96,7 @@ func TestForwardTellsOnlyWhatReadersMayKnow(t *testing.T) {
 }
 
 func TestForwardIsRetriedAfterItsSourceHasChanged(t *testing.T) {
-	deps := twoRooms(t, fsm.Level3).Deps()
+	deps := twoRooms(t).Deps()
 	ann, bob := newAsker(t, deps, "ann"), newAsker(t, deps, "bob")
 	first := bob.want(chat.OK, 1, "send", `"conv":"b",`+fromA).Ack
 	for i, change := range []string{"edit", "erase"} {
@@ -125,7 +123,7 @@ func (b slowReads) Read(ctx context.Context, req []byte) ([]byte, error) {
 }
 
 func TestForwardHoldsUpItsConversationOnly(t *testing.T) {
-	deps := twoRooms(t, fsm.Level3).Deps()
+	deps := twoRooms(t).Deps()
 	slow := slowReads{deps.Backend, make(chan struct{})}
 	sessiontest.UseBackend(deps, slow)
 	bob := newAsker(t, deps, "bob")
@@ -138,7 +136,7 @@ func TestForwardHoldsUpItsConversationOnly(t *testing.T) {
 }
 
 func TestEditKeepsItsPlaceBehindAForward(t *testing.T) {
-	deps := twoRooms(t, fsm.Level3).Deps()
+	deps := twoRooms(t).Deps()
 	slow := slowReads{deps.Backend, make(chan struct{})}
 	sessiontest.UseBackend(deps, slow)
 	bob := newAsker(t, deps, "bob")
@@ -158,7 +156,7 @@ func TestEditKeepsItsPlaceBehindAForward(t *testing.T) {
 }
 
 func TestHeldSendsHaveLimits(t *testing.T) {
-	deps := twoRooms(t, fsm.Level3).Deps()
+	deps := twoRooms(t).Deps()
 	slow := slowReads{deps.Backend, make(chan struct{})}
 	sessiontest.UseBackend(deps, slow)
 	bob, open := newAsker(t, deps, "bob"), sync.OnceFunc(func() { close(slow.open) })
@@ -186,7 +184,7 @@ func TestHeldSendsHaveLimits(t *testing.T) {
 }
 
 func TestForwardNeedsTheScopeToRead(t *testing.T) {
-	deps := twoRooms(t, fsm.Level3).Deps()
+	deps := twoRooms(t).Deps()
 	verify := deps.Verify
 	deps.Verify = func(token string) (auth.Principal, error) {
 		who, err := verify(token)
@@ -196,19 +194,6 @@ func TestForwardNeedsTheScopeToRead(t *testing.T) {
 	bob := newAsker(t, deps, "bob")
 	bob.want(chat.OK, 1, "send", `"conv":"b","text":"hello"`)
 	bob.want(chat.Forbidden, 2, "send", `"conv":"b",`+fromA)
-}
-
-func TestSharingNeedsLevel3(t *testing.T) {
-	bob := newAsker(t, twoRooms(t, fsm.Level2).Deps(), "bob")
-	for _, r := range [][2]string{
-		{"send", `"conv":"b",` + fromA}, {"send", `"to":"bob","text":"milk"`}, {"create", `"kind":"direct","to":"bob"`},
-		{"send", `"conv":"a","text":"http://tea.test","preview":"http://tea.test"`}, {"preview", `"url":"http://tea.test"`},
-		{"drop_preview", `"conv":"a","target":2`}, {"reactions", `"conv":"a","target":2`},
-	} {
-		if a := bob.want(chat.Invalid, 1, r[0], r[1]); !strings.Contains(a.Message, "upgrade --finalize") {
-			t.Errorf("%s: %q does not say what to do", r, a.Message)
-		}
-	}
 }
 
 func TestMessageNeverWaitsForItsPreview(t *testing.T) {
@@ -221,7 +206,7 @@ func TestMessageNeverWaitsForItsPreview(t *testing.T) {
 		}
 	}))
 	defer site.Close()
-	c := twoRooms(t, fsm.Level3)
+	c := twoRooms(t)
 	deps := c.Deps()
 	bob, linked := newAsker(t, deps, "bob"), fmt.Sprintf(`"conv":"b","text":"see %s","preview":%[1]q`, site.URL)
 	bob.want(chat.Forbidden, 0, "preview", fmt.Sprintf(`"url":%q`, site.URL))
@@ -252,14 +237,13 @@ func TestMessageNeverWaitsForItsPreview(t *testing.T) {
 		t.Errorf("a message has the preview of a link that it lacks: %+v", e)
 	}
 
-	// An edit gives a message its first preview at level 3, and replaces a preview at level 4.
+	// An edit gives a message its first preview, and the next edit replaces it.
 	seq = bob.newest("b").Seq
-	for i, level := range []fsm.Level{fsm.Level3, fsm.Level4} {
-		c.Do(t, fsm.RaiseLevel{To: level})
+	for i := range 2 {
 		link := fmt.Sprint(site.URL, "/", i)
 		edit := bob.want(chat.OK, uint64(5+i), "edit", fmt.Sprintf(`"conv":"b","target":%d,"text":%q,"preview":%[2]q`, seq, link))
 		if e := bob.DeliveredEntry("b", edit.Ack.Seq+1); e.Target != seq || e.Structure().Preview.URL != link {
-			t.Errorf("at level %d, the edit is followed by %+v, want the preview of %s", level, e, link)
+			t.Errorf("edit %d is followed by %+v, want the preview of %s", i, e, link)
 		}
 	}
 }

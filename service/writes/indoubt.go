@@ -62,7 +62,7 @@ func (u *inDoubt) proposeAfter(b Backend, a conv.Append, capitals chat.Capitals,
 	try = func(tries int) {
 		next := a
 		next.After = u.repeat(b, key, a.ClientID, deadline)
-		cmd := withCapitals(b, a.Conv, capitals, fsm.Encode(nil, &next))
+		cmd := withCapitals(a.Conv, capitals, fsm.Encode(nil, &next))
 		newest.Store(&cmd)
 		b.Propose(a.Conv, cmd, deadline, func(r fsm.Result, err error) {
 			if err == nil && r.Code == chat.PredecessorAbsent && !next.After.IsZero() {

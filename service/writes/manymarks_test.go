@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
 	"github.com/chatnode/chatnode/wire"
@@ -14,7 +13,6 @@ import (
 func TestMoreMarksThanOneCommandTakes(t *testing.T) {
 	t.Parallel()
 	c := sessiontest.New(t)
-	c.Do(t, fsm.RaiseLevel{To: fsm.Level2})
 	marks := make([]wire.Mark, conv.MarkItemsMax+1)
 	for i := range marks {
 		marks[i] = wire.Mark{Conv: chat.ConvID(fmt.Sprint("c", i)), Read: 1}

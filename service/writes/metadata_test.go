@@ -11,19 +11,8 @@ import (
 	"github.com/chatnode/chatnode/service/session/sessiontest"
 )
 
-func TestMessageMetadataRequiresLevel4(t *testing.T) {
-	ann := newAsker(t, twoRooms(t, fsm.Level3).Deps(), "ann")
-	for _, request := range [][2]string{
-		{"send", `"data":{}`}, {"send", `"more":true`}, {"edit", `"data":{}`}, {"edit", `"more":true`}, {"edit", `"content_type":"text/markdown"`},
-	} {
-		if r := ann.want(chat.Invalid, 1, request[0], `"conv":"a","target":2,"text":"hi",`+request[1]); !strings.Contains(r.Message, "upgrade --finalize") {
-			t.Errorf("%v: the error is %q", request, r.Message)
-		}
-	}
-}
-
 func TestCustomData(t *testing.T) {
-	ann := newAsker(t, twoRooms(t, fsm.Level4).Deps(), "ann")
+	ann := newAsker(t, twoRooms(t).Deps(), "ann")
 	const deepest = `{"z":1.50,"a":[[[[["<"]]]]]}`
 	seq := ann.want(chat.OK, 1, "send", `"conv":"a","text":"hi","data": { "z": 1.50, "a": [[[[["<"]]]]] }`).Ack.Seq
 	if got := ann.newest("a").Structure().Data; got != deepest {
@@ -60,7 +49,7 @@ func TestCustomData(t *testing.T) {
 }
 
 func TestRetryOfARewrittenMessage(t *testing.T) {
-	c := twoRooms(t, fsm.Level4)
+	c := twoRooms(t)
 	for i, tt := range []struct {
 		first, second bool // whether the attempt was rewritten
 		want          chat.Code

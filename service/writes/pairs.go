@@ -57,7 +57,7 @@ func (p *Pairs) forget(id chat.ConvID) {
 
 // blocked reports whether a conversation is a group of two whose other member has blocked the sender.
 func (p *Pairs) blocked(ctx context.Context, id chat.ConvID, sender chat.UserID) bool {
-	if !p.needsRead(id) || p.backend.Level() < fsm.Level5 { // the level at which [conv.Reject] covers reactions
+	if !p.needsRead(id) {
 		return false
 	}
 	ctx = context.WithoutCancel(ctx) // otherwise the sender could cause the failure that suspends the check

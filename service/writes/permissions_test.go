@@ -2,11 +2,9 @@ package writes_test
 
 import (
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -17,16 +15,10 @@ func announcesPermissions(a *asker) bool {
 
 func TestPostPermission(t *testing.T) {
 	const create = `"conv":"news","kind":"channel","post":"admins"`
-	c := twoRooms(t, fsm.Level3)
-	ann := newAsker(t, c.Deps(), "ann")
-	if r := ann.want(chat.Invalid, 1, "create", create); !strings.Contains(r.Message, "feature level 4") || announcesPermissions(ann) {
-		t.Errorf("at level 3, the feature is announced or the error is %q", r.Message)
-	}
-
-	c.Must(t, fsm.RaiseLevel{To: fsm.Level4})
+	c := twoRooms(t)
 	ann, bob := newAsker(t, c.Deps(), "ann"), newAsker(t, c.Deps(), "bob")
 	if !announcesPermissions(ann) {
-		t.Error("at level 4, the feature is not announced")
+		t.Error("the feature is not announced")
 	}
 	ann.want(chat.Invalid, 1, "create", `"kind":"direct","to":"bob","post":"admins"`)
 	ann.want(chat.OK, 2, "create", create)

@@ -8,7 +8,6 @@ import (
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/service/writes"
 	"github.com/chatnode/chatnode/shard/router"
@@ -17,7 +16,7 @@ import (
 
 func TestShuttingDevicesOutTakesAFreshSignIn(t *testing.T) {
 	t.Parallel()
-	c, _ := annAt(t, fsm.Level3)
+	c, _ := loginAnn(t)
 	c.Must(t, user.Register{User: "ann", Password: "$hash"})
 	c.Must(t, user.OpenSession{User: "ann", Device: "phone", Was: "$hash"})
 	known, err := router.Ask(t.Context(), c, user.AccountQuery{User: "ann"})
@@ -52,7 +51,7 @@ func TestShuttingDevicesOutTakesAFreshSignIn(t *testing.T) {
 
 func TestRequiredEncryptionCoversEdits(t *testing.T) {
 	t.Parallel()
-	c, privacy := twoRooms(t, fsm.Level3), &writes.Privacy{Allowed: true, Only: true}
+	c, privacy := twoRooms(t), &writes.Privacy{Allowed: true, Only: true}
 	for id, want := range map[chat.ConvID]chat.Code{"d~ann~bob": chat.Forbidden, "d~ann~ann": chat.OK, "a": chat.OK} {
 		edit := &wire.EditRequest{Header: wire.Header{Conv: id}, Target: 2, Text: "plaintext"}
 		if err := privacy.Check(c, &auth.Principal{User: "ann"}, edit, time.Now()); chat.CodeOf(err) != want {

@@ -9,12 +9,9 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/auth"
-	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/client/backend"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/testkit/wait"
-	"github.com/chatnode/chatnode/service/authz"
 )
 
 // What a confined token may do in a public channel whose members can invite. Compare listedChannels.
@@ -66,9 +63,6 @@ func TestConfinedTokens(t *testing.T) {
 	socket("", `"bye"`)
 	w.expect(401, "", "gil", "GET", "/v1/me", "")
 
-	if err := authz.CheckCaller(fsm.Level6, &auth.Principal{User: "gil", Confined: true}); chat.CodeOf(err) != chat.Forbidden {
-		t.Errorf("a confined token at feature level 6: %v", err)
-	}
 }
 
 func confinedRoles(t *testing.T, c cluster) {

@@ -152,6 +152,6 @@ type LinkRequest struct {
 // Link is the response to a [LinkRequest].
 type Link struct {
 	Ticket      string `json:"ticket,omitempty"`       // empty if the account cannot be claimed
-	TicketsKept bool   `json:"tickets_kept,omitempty"` // earlier links remain valid, which can happen below feature level 5
+	TicketsKept bool   `json:"tickets_kept,omitempty"` // never set: a new link always replaces the earlier ones
 	NotEmailed  string `json:"not_emailed,omitempty"`  // why this recipient got no email
 }

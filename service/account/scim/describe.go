@@ -22,19 +22,12 @@ func (c *call) describe(kind, id string) (object, error) {
 		all = append(all, object{
 			"schemas": []string{urnCore + "ResourceType"}, "id": "User", "name": "User", "endpoint": "/Users", "schema": urnUser,
 			"schemaExtensions": []object{{"schema": urnEnterprise, "required": false}}, "meta": c.meta("ResourceType", "/ResourceTypes/User"),
+		}, object{
+			"schemas": []string{urnCore + "ResourceType"}, "id": "Group", "name": "Group", "endpoint": "/Groups", "schema": urnGroup,
+			"meta": c.meta("ResourceType", "/ResourceTypes/Group"),
 		})
-		if c.hasGroups {
-			all = append(all, object{
-				"schemas": []string{urnCore + "ResourceType"}, "id": "Group", "name": "Group", "endpoint": "/Groups", "schema": urnGroup,
-				"meta": c.meta("ResourceType", "/ResourceTypes/Group"),
-			})
-		}
 	case "schemas":
-		schemas := userSchemas(c.hasGroups)
-		if c.hasGroups {
-			schemas = append(schemas, schema.CoreGroupSchema())
-		}
-		for _, s := range schemas {
+		for _, s := range append(userSchemas(), schema.CoreGroupSchema()) {
 			one := s.ToMap()
 			one["meta"] = c.meta("Schema", "/Schemas/"+s.ID)
 			all = append(all, one)

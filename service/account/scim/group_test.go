@@ -29,12 +29,7 @@ type company struct {
 
 func newCompany(tb testing.TB) *company {
 	tb.Helper()
-	return newCompanyAt(tb, fsm.LevelMax)
-}
-
-func newCompanyAt(tb testing.TB, level fsm.Level) *company {
-	tb.Helper()
-	c := &company{service: startAt(tb, level, scim.ByUserName), ids: map[string]string{}}
+	c := &company{service: start(tb, scim.ByUserName), ids: map[string]string{}}
 	for _, name := range []string{"ann", "bob", "cy", "dee"} {
 		c.ids[name] = strings.TrimPrefix(c.add(`{"userName":"`+name+`"}`), "/Users/")
 	}

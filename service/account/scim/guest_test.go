@@ -28,7 +28,7 @@ func (s *service) wantStatus(u chat.UserID, want user.Status) {
 }
 
 func TestMissingUserTypeKeepsGuest(t *testing.T) {
-	s := startAt(t, fsm.Level6, scim.ByUserName)
+	s := start(t, scim.ByUserName)
 	gil := s.add(guestGil)
 	for _, rest := range []string{``, `,"userType":null`, `,"userType":" "`, `,"userType":[]`} {
 		same(t, "userType", s.must(200, "PUT", gil, `{"userName":"gil"`+rest+`}`)["userType"], `"Guest"`)
@@ -44,16 +44,17 @@ func TestMissingUserTypeKeepsGuest(t *testing.T) {
 }
 
 func TestInactiveGuestIsEnabledAsGuest(t *testing.T) {
-	for _, level := range []fsm.Level{fsm.Level4, fsm.Level5, fsm.Level6} {
-		s := startAt(t, level, scim.ByUserName)
-		s.add(`{"userName":"gil","userType":"Guest","active":false}`)
-		s.must(200, "PUT", s.add(`{"userName":"ann"}`), `{"userName":"gil","userType":"Guest","active":false}`)
-		s.store.Finalize(t)
-		for _, u := range []chat.UserID{"corp:gil", "corp:ann"} {
-			s.wantStatus(u, user.StatusRevoked)
-			s.ok(s.accounts.Disable(t.Context(), u, false))
-			s.wantStatus(u, user.StatusGuest)
-		}
+	const inactive = `{"userName":"gil","userType":"Guest","active":false}`
+	s := startAt(t, fsm.Level5, scim.ByUserName) // at that level, only the resource of a record says that its user is a guest
+	old := user.Record{ID: chat.ClientID{1}, Key: "old", Standing: user.Standing{User: "corp:old"}, Resource: []byte(`{"userType":"Guest"}`)}
+	s.ok(s.accounts.Roster("corp:").Set(t.Context(), &old))
+	s.store.Finalize(t)
+	s.add(inactive)
+	s.must(200, "PUT", s.add(`{"userName":"ann"}`), inactive)
+	for _, u := range []chat.UserID{"corp:old", "corp:gil", "corp:ann"} {
+		s.wantStatus(u, user.StatusRevoked)
+		s.ok(s.accounts.Disable(t.Context(), u, false))
+		s.wantStatus(u, user.StatusGuest)
 	}
 }
 

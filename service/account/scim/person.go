@@ -294,7 +294,7 @@ func (c *call) whole(l *user.Record) (object, error) {
 // resourcesOf returns the resources of provisioned users, including the read-only attribute `groups`.
 func (c *call) resourcesOf(records []user.Record) (resources []object, err error) {
 	var memberships map[chat.ClientID][]user.Membership
-	if c.hasGroups && c.status != http.StatusCreated { // a new user is in no group
+	if c.status != http.StatusCreated { // a new user is in no group
 		ids := make([]chat.ClientID, len(records))
 		for i := range records {
 			ids[i] = records[i].ID

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/service/account"
@@ -19,9 +18,9 @@ import (
 )
 
 // withStaleIDs returns a company with the group eng of ann and bob, and with IDs that cannot be added to it.
-func withStaleIDs(t *testing.T, level fsm.Level) *company {
+func withStaleIDs(t *testing.T) *company {
 	t.Helper()
-	c := newCompanyAt(t, level)
+	c := newCompany(t)
 	c.group("eng", "ann bob")
 	c.group("nested", "cy")
 	c.ids["deleted"], c.ids["lost"] = c.ids["dee"], "5f1c0a52-0000-4000-8000-000000000000"
@@ -39,36 +38,34 @@ func onMembers(op, names string) string {
 }
 
 func TestStaleItemDoesNotBlockRemoval(t *testing.T) {
-	for _, level := range []fsm.Level{fsm.Level4, fsm.LevelMax} {
-		c := withStaleIDs(t, level)
-		var log bytes.Buffer
-		c.Server = scim.New(c.accounts, []*scim.Provider{c.provider}, slog.New(slog.NewTextHandler(&log, nil)))
-		check := func(status int, method, body, want, logged string) {
-			t.Helper()
-			c.setMembers("eng", "ann bob")
-			log.Reset()
-			c.send(status, method, "/Groups/<eng>", body)
-			c.wantGroup("eng", want)
-			if !strings.Contains(log.String(), logged) {
-				t.Errorf("%s: the log %q lacks %s", body, log.String(), logged)
-			}
+	c := withStaleIDs(t)
+	var log bytes.Buffer
+	c.Server = scim.New(c.accounts, []*scim.Provider{c.provider}, slog.New(slog.NewTextHandler(&log, nil)))
+	check := func(status int, method, body, want, logged string) {
+		t.Helper()
+		c.setMembers("eng", "ann bob")
+		log.Reset()
+		c.send(status, method, "/Groups/<eng>", body)
+		c.wantGroup("eng", want)
+		if !strings.Contains(log.String(), logged) {
+			t.Errorf("%s: the log %q lacks %s", body, log.String(), logged)
 		}
-		for _, stale := range []string{"deleted", "lost", "nested", "busy", "busy lost"} {
-			id := c.ids[strings.Fields(stale)[0]]
-			check(200, "PUT", `{"displayName":"eng","members":`+memberList("ann cy "+stale)+`}`, "ann cy", id)
-			check(204, "PATCH", operations(onMembers("replace", stale)), "", id)
-			check(204, "PATCH", operations(onMembers("add", "cy "+stale)+","+onMembers("remove", "bob")), "ann cy", id)
-			check(204, "PATCH", operations(onMembers("remove", stale+" bob")), "ann", "")
-		}
-		check(204, "PATCH", operations(onMembers("replace", "ann bob cy deleted")), "ann bob cy", c.ids["deleted"])
-		for _, name := range []string{"nested", strings.Repeat("x", user.GroupTextBytesMax+1)} {
-			check(200, "PUT", `{"displayName":"`+name+`","members":`+memberList("ann")+`}`, "ann", "displayName")
-		}
+	}
+	for _, stale := range []string{"deleted", "lost", "nested", "busy", "busy lost"} {
+		id := c.ids[strings.Fields(stale)[0]]
+		check(200, "PUT", `{"displayName":"eng","members":`+memberList("ann cy "+stale)+`}`, "ann cy", id)
+		check(204, "PATCH", operations(onMembers("replace", stale)), "", id)
+		check(204, "PATCH", operations(onMembers("add", "cy "+stale)+","+onMembers("remove", "bob")), "ann cy", id)
+		check(204, "PATCH", operations(onMembers("remove", stale+" bob")), "ann", "")
+	}
+	check(204, "PATCH", operations(onMembers("replace", "ann bob cy deleted")), "ann bob cy", c.ids["deleted"])
+	for _, name := range []string{"nested", strings.Repeat("x", user.GroupTextBytesMax+1)} {
+		check(200, "PUT", `{"displayName":"`+name+`","members":`+memberList("ann")+`}`, "ann", "displayName")
 	}
 }
 
 func TestRejectedMemberChangesNothing(t *testing.T) {
-	c := withStaleIDs(t, fsm.LevelMax)
+	c := withStaleIDs(t)
 	c.ids["malformed"], c.ids["foreign"], c.ids["external"] = "no ID", "5f1c0a52-0000-1000-8000-000000000000", "5f1c0a52-0000-4000-8000-000000000001"
 	c.send(200, "PUT", "/Users/<bob>", `{"userName":"bob","externalId":"<external>"}`)
 	for _, members := range []string{"ann bob deleted", "ann bob cy busy", "cy malformed", "cy foreign", "ann external"} {

@@ -31,16 +31,16 @@ type attribute struct {
 }
 
 // userSchemas returns the user schemas of RFC 7643, without the attributes that chatnode does not support.
-func userSchemas(hasGroups bool) []schema.Schema {
+func userSchemas() []schema.Schema {
 	core := schema.CoreUserSchema()
 	core.Attributes = slices.DeleteFunc(core.Attributes, func(a schema.CoreAttribute) bool {
-		return a.Name() == "password" || a.Name() == "x509Certificates" || a.Name() == "groups" && !hasGroups
+		return a.Name() == "password" || a.Name() == "x509Certificates"
 	})
 	return []schema.Schema{core, schema.ExtensionEnterpriseUser()}
 }
 
 func userAttribute() *attribute {
-	all := userSchemas(true)
+	all := userSchemas()
 	extension := &attribute{name: urnEnterprise, kind: "complex", sub: attributesOf(all[1].Attributes)}
 	return &attribute{name: "User", kind: "complex", sub: append(attributesOf(append(schema.CommonAttributes(), all[0].Attributes...)), extension)}
 }

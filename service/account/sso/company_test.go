@@ -12,7 +12,6 @@ import (
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/service/account/accounttest"
@@ -36,15 +35,15 @@ func newCompany(t *testing.T) *company {
 		idp.Allow(c.url + "/v1/sign-in/" + id + "/callback")
 		idp.Set("ann", ssotest.Claims{"email": "ann@example.org", "email_verified": true})
 	}
-	c.reset(fsm.LevelMax)
+	c.reset()
 	c.succeeds(c.accounts.Reset(t.Context(), "lee", leePassword))
 	return c
 }
 
 // reset replaces the cluster with one that has only the account lee, without a password.
-func (c *company) reset(level fsm.Level) {
+func (c *company) reset() {
 	log, prefixes := slog.New(slog.NewTextHandler(c.office, nil)), []string{"staff:", "corp:"}
-	c.store = accounttest.NewAt(c.t, level)
+	c.store = accounttest.New(c.t)
 	c.cluster = &faultyCluster{Store: c.store}
 	*c.accounts = *account.New(account.Deps{
 		Store: c.cluster, Secret: c.secret.Load, Cluster: "c1", Now: time.Now, Log: log,

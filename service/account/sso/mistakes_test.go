@@ -54,19 +54,6 @@ func TestFirstArrivalCompletesTheLink(t *testing.T) {
 	}
 }
 
-// Before an upgrade is finalized, a link takes effect at once as in the release, and the preview warns about that.
-func TestLinkAtLevel8(t *testing.T) {
-	t.Parallel()
-	c := newCompany(t)
-	c.reset(fsm.Level8)
-	c.link("lee", "staff:ann", toStaff, account.LinkDone, "the password stops at once")
-	c.wantEntry("staff", "ann", "lee")
-	c.link("lee", "corp:ann", toCorp, account.LinkSkipped, "feature level 9")
-	c.unlink("lee", "", account.LinkUndone)
-	c.link("lee", "ann@example.org", toCorp, account.LinkWaiting, "")
-	c.wantEntry("corp", "ann", "lee")
-}
-
 // A provider omits email_verified. The person gets no empty account, and is linked once the claim has been added.
 func TestUnverifiedAddressIsExplained(t *testing.T) {
 	t.Parallel()
@@ -303,7 +290,7 @@ func TestUnconfirmedSignInEndsAResetPassword(t *testing.T) {
 	t.Parallel()
 	o, idp := withProvider(t, func(p *sso.Provider) { p.UnconfirmedTimeout = time.Millisecond })
 	c := &company{moving: moving{o, idp}}
-	c.reset(fsm.LevelMax)
+	c.reset()
 	c.link("lee", "staff:ann", toStaff, account.LinkDone, "")
 	c.becomes("ann", "lee")
 	c.succeeds(c.accounts.Reset(t.Context(), "lee", leePassword))
@@ -433,7 +420,7 @@ func TestMistakesInAnyOrder(t *testing.T) {
 			c = newCompany(t)
 			hash = c.known("lee").Password
 		}
-		c.reset(fsm.LevelMax)
+		c.reset()
 		c.store.Propose("", fsm.Encode(nil, user.ChangeAccount{User: "lee", Password: hash}), time.Time{}, func(fsm.Result, error) {})
 		r, record := rand.New(rand.NewPCG(seed, 0)), ""
 		history := []string{fmt.Sprint("seed ", seed)}

@@ -35,7 +35,7 @@ const (
 	Deleted
 	Admins // full administrators and operators
 	Bots
-	Guests   // requires feature level 6
+	Guests
 	Unlinked // approved for single sign-on, but not linked yet
 )
 
@@ -97,7 +97,7 @@ type State struct {
 	HasPassword bool
 	TwoFactor   bool
 	Linked      bool // to an identity provider
-	AwaitsSSO   bool // it has an approval of feature level 9, which older nodes could not decode
+	AwaitsSSO   bool // it has an approval for a link
 }
 
 // StateOf returns the state of an account.

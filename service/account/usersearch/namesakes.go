@@ -61,8 +61,7 @@ func (x *index) countName(e *entry, delta int) {
 	x.names[name] = n
 }
 
-// NamesakesQuery asks a Raft group for its enabled users who have a name, whatever their visibility settings. It takes constant time, and
-// requires feature level 6.
+// NamesakesQuery asks a Raft group for its enabled users who have a name, whatever their visibility settings. It takes constant time.
 type NamesakesQuery struct{ Name NameHash }
 
 func (q *NamesakesQuery) walk(c *flat.Codec) { flat.Uint(c, &q.Name) }

@@ -68,8 +68,7 @@ type Query struct {
 	Circle   []fsm.UserKey // the users who share a conversation with the caller, sorted
 	Blockers []fsm.UserKey // the users who have blocked the caller, sorted
 
-	// IncludeHidden also finds users who have restricted who may find them. It requires feature level 4, and the results must not be
-	// shown to a user.
+	// IncludeHidden also finds users who have restricted who may find them. The results must not be shown to a user.
 	IncludeHidden bool
 }
 

@@ -29,10 +29,10 @@ type Found struct {
 // Find looks up a file or its preview, and checks that the user may read it.
 func (s *Service) Find(ctx context.Context, ref Ref, preview bool) (*Found, error) {
 	checked := time.Now()
-	a, err := s.access(ctx, ref)
+	a, err := s.accesses.read(ctx, ref)
 	if err == nil && a.Writes && !a.Sent {
 		if a.File, _, a.Reads, err = s.unsent(ctx, ref, s.state); err == nil && !a.Reads {
-			a, err = s.access(ctx, ref) // the file's message may have just been committed
+			a, err = s.accesses.read(ctx, ref) // the file's message may have just been committed
 		}
 	}
 	f := &Found{Size: a.File.Size, Sum: a.File.Sum, Type: a.File.Type, contentKey: contentKey{a.File, preview}, s: s, sent: a.Sent, checked: checked}

@@ -130,9 +130,9 @@ func TestFailingFileDoesNotBlockExpiry(t *testing.T) {
 func TestFilesWithFutureTimestampsExpire(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) { // virtual time begins decades before the timestamps
 		fx, _ := withFiles(t, 3)
-		fx.must(1, fsm.RaiseLevel{To: fsm.Level5})
+		fx.must(1, fsm.RaiseLevel{To: fsm.LevelMax})
 		host := fx.host(1)
-		host.Level, host.Clock = func() fsm.Level { return fsm.Level5 }, clockstep.New()
+		host.Level, host.Clock = func() fsm.Level { return fsm.LevelMax }, clockstep.New()
 		fx.background(func(ctx context.Context) { Expire(ctx, host, 3*time.Hour) })
 		for _, step := range []struct {
 			ahead time.Duration

@@ -48,7 +48,7 @@ func newFixture(t *testing.T) *fixture {
 	fx.check(err)
 	for _, g := range fx.m.ConvGroups() {
 		fx.logs[g] = storetest.NewReplica(t, g, conv.New(), move.New())
-		fx.must(g, fsm.RaiseLevel{To: fsm.Level3})
+		fx.must(g, fsm.RaiseLevel{To: fsm.LevelMax})
 	}
 	return fx
 }
@@ -81,7 +81,7 @@ func (fx *fixture) view(g shard.GroupID) storetest.CountedView {
 // host returns a node that leads the Raft group g.
 func (fx *fixture) host(g shard.GroupID) leaderjob.Host {
 	return leaderjob.Host{
-		Level:  func() fsm.Level { return fsm.Level3 },
+		Level:  func() fsm.Level { return fsm.LevelMax },
 		Led:    func() []shard.GroupID { return []shard.GroupID{g} },
 		View:   func(g shard.GroupID) (fsm.View, error) { return fx.logs[g].View(), nil },
 		Logger: slog.New(slog.DiscardHandler),

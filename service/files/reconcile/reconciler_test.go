@@ -75,7 +75,7 @@ func withSerialRig(t *testing.T, test func(*rig)) {
 			r.others[i] = must(files.Open(t.TempDir(), files.Options{}))
 		}
 		r.m.Store(must(shard.New(shard.Map{
-			Cluster: "c", Epoch: 1, Level: uint32(fsm.Level3), Nodes: []shard.Node{{ID: "n", Client: "n:1", Peer: "n:2", State: shard.Active, Level: 3}},
+			Cluster: "c", Epoch: 1, Level: uint32(fsm.LevelMax), Nodes: []shard.Node{{ID: "n", Client: "n:1", Peer: "n:2", State: shard.Active, Level: 3}},
 			Groups: []shard.Group{{ID: 0, Epoch: 1, Replicas: []shard.NodeID{"n"}}, {ID: 1, Epoch: 1, Replicas: []shard.NodeID{"n"}}},
 		}, shard.Spread(1))))
 		clock := clockstep.New()

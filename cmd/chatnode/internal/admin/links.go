@@ -137,9 +137,6 @@ func (a *app) renewLinks(ctx context.Context, c *adminclient.Client, links []pas
 	if at := slices.IndexFunc(links, func(l passwordLink) bool { return !l.done }); at > 0 && req.Email {
 		err = fmt.Errorf("not all accounts were emailed; continue with --from %s: %w", links[at].user, err)
 	}
-	for _, l := range links {
-		a.warnTicketsKept(&admin.UserAnswer{User: l.user, TicketsKept: l.TicketsKept})
-	}
 	return slices.DeleteFunc(links, func(l passwordLink) bool { return l.Link == imports.Link{} }), err
 }
 

@@ -123,7 +123,6 @@ func (a *app) credentialCommand(cmd *cobra.Command, path string, req *admin.User
 		if got.Warning != "" {
 			fmt.Fprintln(a.Stderr, "warning:", cli.OneLine(got.Warning))
 		}
-		a.warnTicketsKept(&got)
 		if len(got.Unverified) > 0 {
 			fmt.Fprintf(a.Stderr, "chatnode: with the new password, these addresses receive no notices or password links until %s verifies them again: %s\n",
 				got.User, cli.OneLine(strings.Join(got.Unverified, ", ")))
@@ -133,13 +132,6 @@ func (a *app) credentialCommand(cmd *cobra.Command, path string, req *admin.User
 		}
 		return a.PrintSecret(cmp.Or(got.Key, generated))
 	})
-}
-
-func (a *app) warnTicketsKept(got *admin.UserAnswer) {
-	if got.TicketsKept {
-		fmt.Fprintf(a.Stderr, "chatnode: earlier links for %s still work, because the upgrade is not finalized; "+
-			"to revoke all links and sessions, run chatnode user reset %s\n", got.User, cli.ShellQuote(string(got.User)))
-	}
 }
 
 // newPassword returns the password from --password-file, or generates one. The result `drawn` is set only for a
