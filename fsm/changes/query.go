@@ -23,7 +23,7 @@ func IsRead(req []byte) bool {
 }
 
 func request(kind uint8, walk func(*flat.Codec)) ([]byte, error) {
-	b, err := (&fsm.ReadHeader{Wire: uint8(fsm.Level4), Kind: kind}).Append(nil)
+	b, err := (&fsm.ReadHeader{Kind: kind}).Append(nil)
 	return flat.Encode(b, walk), err
 }
 

@@ -22,7 +22,7 @@ type Answer struct {
 
 // Request encodes the query.
 func (q Query) Request() ([]byte, error) {
-	return (&fsm.ReadHeader{Wire: uint8(fsm.Level6), Kind: fsm.QueryListIndex, Level: wire.Leader, Key: string(q.User)}).Append(nil)
+	return (&fsm.ReadHeader{Kind: fsm.QueryListIndex, Level: wire.Leader, Key: string(q.User)}).Append(nil)
 }
 
 // Decode decodes the response.

@@ -21,7 +21,7 @@ type MapQuery struct{}
 
 // Request encodes the query.
 func (MapQuery) Request() ([]byte, error) {
-	h := fsm.ReadHeader{Wire: 1, Kind: fsm.QueryMeta}
+	h := fsm.ReadHeader{Kind: fsm.QueryMeta}
 	b, err := h.Append(nil)
 	return append(b, make([]byte, 8)...), err // zeros for the fields that other kinds of reads use
 }
@@ -39,7 +39,7 @@ func (l *tokenList) Walk(f *fsm.Codec) { fsm.List(f, 1, &l.all, tokensMax, (*Tok
 
 // Request encodes the query.
 func (TokensQuery) Request() ([]byte, error) {
-	return (&fsm.ReadHeader{Wire: 3, Kind: fsm.QueryMeta, Options: [2]byte{aboutTokens}}).Append(nil)
+	return (&fsm.ReadHeader{Kind: fsm.QueryMeta, Options: [2]byte{aboutTokens}}).Append(nil)
 }
 
 // Decode decodes the response.
@@ -72,7 +72,7 @@ func (l *recordList) Walk(f *fsm.Codec) { fsm.List(f, 1, &l.all, RecordsPageMax,
 
 // Request encodes the query.
 func (q AuditQuery) Request() ([]byte, error) {
-	b, err := (&fsm.ReadHeader{Wire: 3, Kind: fsm.QueryMeta, Options: [2]byte{aboutAudit}}).Append(nil)
+	b, err := (&fsm.ReadHeader{Kind: fsm.QueryMeta, Options: [2]byte{aboutAudit}}).Append(nil)
 	return fsm.Write(b, q), err
 }
 

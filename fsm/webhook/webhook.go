@@ -186,7 +186,7 @@ func (l *list) Walk(f *fsm.Codec) { fsm.List(f, 1, &l.all, 0, (*Webhook).Walk) }
 
 // Request encodes the query.
 func (ListQuery) Request() ([]byte, error) {
-	return (&fsm.ReadHeader{Wire: uint8(fsm.Level4), Kind: fsm.QueryClusterWebhooks}).Append(nil)
+	return (&fsm.ReadHeader{Kind: fsm.QueryClusterWebhooks}).Append(nil)
 }
 
 // Decode decodes the response.

@@ -172,6 +172,7 @@ func (a *admin) targetOf(r *http.Request) string {
 	return strings.Join(parts, " ")
 }
 
+// audits reports whether the cluster has an audit log. An operator also acts on a cluster that does not serve users yet.
 func (a *admin) audits() bool { return a.Router.Level() >= fsm.LevelOf(fsm.TagAudit) }
 
 // record writes an audit record as a separate Raft log entry, instead of together with a cluster change. If the write
@@ -237,17 +238,12 @@ func (a *admin) audit(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	records, err := askMeta(r.Context(), a, "the audit log", meta.AuditQuery{After: uint64(after), SinceMS: since})
+	records, err := askMeta(r.Context(), a, meta.AuditQuery{After: uint64(after), SinceMS: since})
 	return AuditPage{Records: append([]meta.Record{}, records...), More: len(records) == meta.RecordsPageMax}, err
 }
 
-// askMeta runs a query on the meta group (the Raft group that stores the cluster metadata). The query requires feature
-// level 3. If the cluster's level is lower, the error message uses the argument `what` as the name of the unavailable
-// feature.
-func askMeta[T any](ctx context.Context, a *admin, what string, q router.Query[T]) (answer T, err error) {
-	if err := a.Router.Level().RequireAs(chat.Busy, fsm.LevelOf(fsm.TagAudit), "control", what); err != nil {
-		return answer, err
-	}
+// askMeta runs a query on the meta group (the Raft group that stores the cluster metadata).
+func askMeta[T any](ctx context.Context, a *admin, q router.Query[T]) (answer T, err error) {
 	ctx, cancel := context.WithTimeout(ctx, moveTimeout)
 	defer cancel()
 	return router.Ask(ctx, a.Router, q)
@@ -262,7 +258,7 @@ func (a *admin) recordedEvents(ctx context.Context, after int64, logged []Event)
 	}
 	ctx, cancel := context.WithTimeout(ctx, auditTimeout)
 	defer cancel()
-	records, _ := askMeta(ctx, a, "the audit log", meta.AuditQuery{SinceMS: after, NewestFirst: true})
+	records, _ := askMeta(ctx, a, meta.AuditQuery{SinceMS: after, NewestFirst: true})
 	told := make(map[string]bool)
 	for i := range logged {
 		told[logged[i].Request] = true

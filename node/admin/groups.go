@@ -88,9 +88,6 @@ func (a *admin) changeGroups(verb groupsVerb) handler {
 		if c.m, err = router.Ask(ctx, a.Router, meta.MapQuery{}); err != nil {
 			return nil, err
 		}
-		if err := fsm.Level(c.m.Level).RequireAs(chat.Busy, fsm.LevelOf(fsm.TagAddGroups), "groups", "adding Raft groups or moving slots"); err != nil {
-			return nil, err
-		}
 		cmds, err := verb(ctx, &c)
 		if err == nil {
 			err = a.proposeAll(ctx, recordOf(r), cmds, c.Count)

@@ -104,6 +104,6 @@ func (a *admin) revokeToken(r *http.Request) (any, error) {
 }
 
 func (a *admin) joinTokens(r *http.Request) (any, error) {
-	all, err := askMeta(r.Context(), a, "a single-use join token", meta.TokensQuery{})
+	all, err := askMeta(r.Context(), a, meta.TokensQuery{})
 	return JoinTokens{append([]meta.Token{}, all...)}, err
 }

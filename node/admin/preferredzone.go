@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/meta"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
@@ -28,9 +27,6 @@ func (a *admin) preferZone(r *http.Request) (any, error) {
 	}
 	m, err := router.Ask(r.Context(), a.Router, meta.MapQuery{})
 	if err != nil {
-		return nil, err
-	}
-	if err := fsm.Level(m.Level).RequireAs(chat.Busy, fsm.LevelOf(fsm.TagPreferZone), op, "a preferred zone"); err != nil {
 		return nil, err
 	}
 	switch zones := m.Zones(); {

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/mover"
 	"github.com/chatnode/chatnode/shard/placement"
@@ -100,7 +99,7 @@ func (r *ClusterReport) addSlots(m *shard.Map, rules placement.Rules, answers ma
 	if out.Paused {
 		r.Hints = append(r.Hints, "slot moves are paused: run chatnode groups resume to continue them")
 	}
-	if !out.Done || fsm.Level(m.Level) < fsm.LevelOf(fsm.TagAddGroups) {
+	if !out.Done {
 		return
 	}
 	out.Hot = hotSlots(m, w)

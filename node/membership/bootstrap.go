@@ -187,7 +187,7 @@ func (r *resolver) secure(p *datadir.Plan) error {
 	}
 	// The map of a restored cluster lists all nodes from the start, but none can have joined before its plan is removed.
 	alone := p != nil && (m == nil || len(m.Nodes) == 1 || p.Placement != nil && p.Given)
-	if alone && r.NewTLS && cmp.Or(p.Level, fsm.LevelMax) >= fsm.LevelOf(fsm.TagAddAuthority) {
+	if alone && r.NewTLS {
 		r.Keys.Require()
 	}
 	if err == nil && r.Keys.Mode() != shard.TLSRequired {

@@ -59,7 +59,7 @@ func TestLinkClosesOnlyWhenIdle(t *testing.T) {
 	}
 	for range 2 {
 		if _, err := p.Read(t.Context(), "s", 1, []byte("x")); err != nil {
-			t.Fatalf("the first read must wait for the link and its wire version: %v", err)
+			t.Fatalf("the first read must wait for the link: %v", err)
 		}
 		p.Greet(t.Context(), []shard.NodeID{"s"})
 		b.hold.Store(true)

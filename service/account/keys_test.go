@@ -155,24 +155,24 @@ func TestGuessesCountForTheCluster(t *testing.T) {
 	}
 }
 
+// busyLeader refuses to count failed sign-ins.
+type busyLeader struct{ account.Store }
+
+func (s busyLeader) Read(ctx context.Context, req []byte) ([]byte, error) {
+	if h, _, _ := fsm.CutReadHeader(req); h.Kind == fsm.QueryFailedSignIns {
+		return nil, chat.E("read", chat.Busy, "overloaded", nil)
+	}
+	return s.Store.Read(ctx, req)
+}
+
 func TestGuessesCountWithoutTheLeader(t *testing.T) {
-	h := open(t, account.Open, func(d *account.Deps) { d.Store = releasedLeader{d.Store} })
+	h := open(t, account.Open, func(d *account.Deps) { d.Store = busyLeader{d.Store} })
 	for i := range 6 {
 		_, err := h.Login(t.Context(), "ann", strings.Repeat("x", auth.PasswordBytesMax+1), account.Device{Address: "a"})
 		if (chat.CodeOf(err) == chat.RateLimited) != (i == 5) {
 			t.Errorf("attempt %d: %v", i+1, err)
 		}
 	}
-}
-
-// releasedLeader refuses the reads that version 0.2.0 does not know.
-type releasedLeader struct{ account.Store }
-
-func (s releasedLeader) Read(ctx context.Context, req []byte) ([]byte, error) {
-	if h, _, _ := fsm.CutReadHeader(req); h.Wire > 2 {
-		return nil, chat.E("read", chat.Busy, "an older version", nil)
-	}
-	return s.Store.Read(ctx, req)
 }
 
 func TestLargeClusterScansForReleasedKeysOnce(t *testing.T) {

@@ -52,7 +52,7 @@ type mailCount struct {
 
 // Request implements [router.Query].
 func (c mailCount) Request() ([]byte, error) {
-	h := fsm.ReadHeader{Wire: 5, Kind: fsm.QueryFailedSignIns, Level: wire.Leader, Options: [2]byte{byte(stepMail), byte(c.limit)}, Key: digest(c.key)}
+	h := fsm.ReadHeader{Kind: fsm.QueryFailedSignIns, Level: wire.Leader, Options: [2]byte{byte(stepMail), byte(c.limit)}, Key: digest(c.key)}
 	return h.Append(nil)
 }
 

@@ -21,10 +21,7 @@ import (
 // that name or address, and all processes query that node. The updates are sent as read requests, so that unauthenticated callers cannot
 // write to a Raft log (ADR 0060).
 
-const (
-	guessWire = 3
-	guessWait = time.Second // the timeout after which this process falls back to its local counts
-)
+const guessWait = time.Second // the timeout after which this process falls back to its local counts
 
 // guessStep selects the method of [auth.Failures] that a request calls.
 type guessStep byte
@@ -51,7 +48,7 @@ func (g guess) Request() ([]byte, error) {
 	if g.step == stepAddressWait || g.step == stepEndAddress {
 		key = digest(g.address)
 	}
-	h := fsm.ReadHeader{Wire: guessWire, Kind: fsm.QueryFailedSignIns, Level: wire.Leader, Options: [2]byte{byte(g.step), byte(g.outcome)}, Key: key}
+	h := fsm.ReadHeader{Kind: fsm.QueryFailedSignIns, Level: wire.Leader, Options: [2]byte{byte(g.step), byte(g.outcome)}, Key: key}
 	b, err := h.Append(nil)
 	return append(b, g.address...), err
 }

@@ -12,8 +12,6 @@ import (
 )
 
 const (
-	readWire = 4
-
 	matchesMax    = chat.ChannelsPageMax + 1 // one more than a page, to tell whether another page follows
 	orderBytesMax = 256                      // the length of the title prefix that determines the sort order
 )
@@ -92,7 +90,7 @@ func (q *indexQuery) walk(c *flat.Codec) {
 
 // Request encodes the query.
 func (q indexQuery) Request() ([]byte, error) {
-	b, err := (&fsm.ReadHeader{Wire: readWire, Kind: fsm.QueryDirectory, Level: wire.Leader}).Append(nil)
+	b, err := (&fsm.ReadHeader{Kind: fsm.QueryDirectory, Level: wire.Leader}).Append(nil)
 	return flat.Encode(b, q.walk), err
 }
 

@@ -102,7 +102,7 @@ func (t *turn) ask(ctx context.Context, a action) verdict {
 	if t.cluster != nil {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), askTimeout)
 		defer cancel()
-		header := fsm.ReadHeader{Wire: 6, Kind: fsm.QueryEmailLimiter, Level: wire.Leader, Key: user.EmailUsageKey}
+		header := fsm.ReadHeader{Kind: fsm.QueryEmailLimiter, Level: wire.Leader, Key: user.EmailUsageKey}
 		req, _ := header.Append(nil) // the key is short enough
 		response, err := t.cluster(ctx, fsm.Write(req, t.request))
 		if v, malformed := fsm.Read[verdict](response); err == nil && malformed == nil {

@@ -134,9 +134,6 @@ func (x *Indexer) reports(ctx context.Context) (all []report) {
 	return all
 }
 
-// leaseWire is the wire version of a lease request.
-const leaseWire = 6
-
 func (x *Indexer) call(ctx context.Context, node shard.NodeID, e *exchange) {
 	ctx, cancel := context.WithTimeout(ctx, leaseLife)
 	defer cancel()
@@ -144,7 +141,7 @@ func (x *Indexer) call(ctx context.Context, node shard.NodeID, e *exchange) {
 	if node == x.deps.Self {
 		l.grant = x.board.exchange(e)
 	} else {
-		h := fsm.ReadHeader{Wire: leaseWire, Kind: fsm.QueryListLease, Level: wire.Stale}
+		h := fsm.ReadHeader{Kind: fsm.QueryListLease, Level: wire.Stale}
 		req, _ := h.Append(nil) // fails only for a long key
 		b, err := x.deps.Remote.Read(ctx, node, shard.Meta, flat.Encode(req, e.walk))
 		if err != nil || !flat.Decode(b, l.walk) || len(l.owing) != len(l.homes) {

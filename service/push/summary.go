@@ -16,8 +16,6 @@ import (
 )
 
 const (
-	summaryWire = 6
-
 	summaryConvsMax = user.DueMax
 	summaryBytesMax = 256 << 10
 )
@@ -137,7 +135,7 @@ func (q summaryQuery) requests(m *shard.Map, groups []shard.GroupID) ([]router.G
 		g := m.GroupOfKey(string(id))
 		byGroup[g] = append(byGroup[g], id)
 	}
-	header, err := (&fsm.ReadHeader{Wire: summaryWire, Kind: fsm.QueryPushSummary, Level: wire.Leader}).Append(nil)
+	header, err := (&fsm.ReadHeader{Kind: fsm.QueryPushSummary, Level: wire.Leader}).Append(nil)
 	encode := func(convs []chat.ConvID) []byte {
 		q.convs = convs
 		return flat.Encode(slices.Clip(header), q.walk)

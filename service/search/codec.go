@@ -14,17 +14,6 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// The wire format version that each kind of read requires. A new field raises the version only for the requests that use that field.
-const (
-	queryWire     = 2
-	prefixWire    = 3
-	operatorsWire = 5
-	joinedWire    = 6
-	publicWire    = 7
-	timeWire      = 2
-	threadsWire   = 5
-)
-
 // HitsMax is the maximum number of hits per page.
 const HitsMax = 100
 
@@ -39,8 +28,8 @@ type Query struct {
 	Behind Place // cursor: the position of the last hit that the caller has
 
 	Mentions bool // find messages that mention the user, ignoring the terms
-	Joined   bool // search only the conversations that the user is a member of now; requires peer protocol version 6
-	Public   bool // also search the other channels of the channel directory; requires peer protocol version 7
+	Joined   bool // search only the conversations that the user is a member of now
+	Public   bool // also search the other channels of the channel directory
 }
 
 // openTexts opens a conversation for the query's user.
@@ -105,19 +94,7 @@ func (p *Place) Walk(f *fsm.Codec) {
 
 // Request encodes the query as a read request.
 func (q Query) Request() ([]byte, error) {
-	h := fsm.ReadHeader{Wire: queryWire, Kind: fsm.QuerySearch, Level: wire.Leader}
-	if len(q.Prefixes) > 0 {
-		h.Wire = prefixWire
-	}
-	if len(q.Conditions)+len(q.Languages) > 0 || q.Self != "" {
-		h.Wire = operatorsWire
-	}
-	if q.Joined {
-		h.Wire = joinedWire
-	}
-	if q.Public {
-		h.Wire = publicWire
-	}
+	h := fsm.ReadHeader{Kind: fsm.QuerySearch, Level: wire.Leader}
 	b, err := h.Append(make([]byte, 0, 256))
 	q.Limit = min(max(q.Limit, 1), HitsMax)
 	return fsm.Write(b, q), err
@@ -161,7 +138,7 @@ const timeOption = 1
 
 // Request encodes the query as a read request.
 func (q TimeQuery) Request() ([]byte, error) {
-	h := fsm.ReadHeader{Wire: timeWire, Kind: fsm.QuerySearch, Level: q.Level, Options: [2]byte{timeOption}, Key: string(q.Conv)}
+	h := fsm.ReadHeader{Kind: fsm.QuerySearch, Level: q.Level, Options: [2]byte{timeOption}, Key: string(q.Conv)}
 	b, err := h.Append(make([]byte, 0, 64))
 	return fsm.Write(b, q), err
 }

@@ -6,7 +6,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/searchquery"
 )
 
@@ -53,20 +52,6 @@ func TestMatchPrefixes(t *testing.T) {
 		}
 		if !cmp.Equal(got, c.want) {
 			t.Errorf("%q finds %q in %q, want %q", c.query, got, c.text, c.want)
-		}
-	}
-}
-
-// Nodes of 0.2.0 go on being asked for whole words, and are never asked for prefixes.
-func TestOnlyPrefixesNeedWire3(t *testing.T) {
-	for want, terms := range map[uint8]Terms{2: {Phrases: []string{"tea"}}, 3: {Prefixes: []string{"te"}}} {
-		req, err := Query{Terms: terms, User: "ann"}.Request()
-		if err != nil {
-			t.Fatal(err)
-		}
-		h, rest, _ := fsm.CutReadHeader(req)
-		if got, err := fsm.Read[Query](rest); err != nil || h.Wire != want || !cmp.Equal(got.Terms, terms) {
-			t.Errorf("%+v arrives as %+v in wire version %d, want %d: %v", terms, got.Terms, h.Wire, want, err)
 		}
 	}
 }

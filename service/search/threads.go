@@ -56,7 +56,7 @@ func (c *ThreadCursor) Walk(f *fsm.Codec) {
 
 // Request encodes the query as a read request.
 func (q ThreadsQuery) Request() ([]byte, error) {
-	h := fsm.ReadHeader{Wire: threadsWire, Kind: fsm.QuerySearch, Level: wire.Leader, Options: [2]byte{threadsOption}}
+	h := fsm.ReadHeader{Kind: fsm.QuerySearch, Level: wire.Leader, Options: [2]byte{threadsOption}}
 	b, err := h.Append(nil)
 	return fsm.Write(b, q), err
 }

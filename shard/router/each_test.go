@@ -105,11 +105,11 @@ func TestNothingIsReadForACallerWhoIsGone(t *testing.T) {
 		leave()
 		return dst, nil
 	}
-	each, _ := (&fsm.ReadHeader{Wire: 1, Kind: fsm.QueryEach, Options: [2]byte{withSums}}).Append(nil)
+	each, _ := (&fsm.ReadHeader{Kind: fsm.QueryEach, Options: [2]byte{withSums}}).Append(nil)
 	for i := range 3 {
 		each = appendPart(each, i, binary.LittleEndian.AppendUint64([]byte{1 << 1}, r.Map().SlotSum(1)), nil)
 	}
-	single, _ := (&fsm.ReadHeader{Wire: 1, Kind: 1}).Append(nil)
+	single, _ := (&fsm.ReadHeader{Kind: 1}).Append(nil)
 	for _, req := range [][]byte{each, single} {
 		_, _ = r.ServeRead(ctx, shard.Meta, req, nil)
 	}

@@ -24,7 +24,7 @@ type ConversationsQuery struct {
 	After string // the place after which the page starts; "" for the first page
 	Limit int
 
-	WithData bool      // also return the custom data; requires peer protocol version 8
+	WithData bool      // also return the custom data
 	Filter   chat.Data // only with WithData: the condition on that data, as in [wire.FeedFilter]
 }
 
@@ -76,11 +76,7 @@ func (p *Conversations) walk(c *flat.Codec) {
 
 // Request encodes the query.
 func (q ConversationsQuery) Request() ([]byte, error) {
-	h := fsm.ReadHeader{Kind: fsm.QueryConversations, Level: wire.Leader}
-	if q.WithData {
-		h.Wire = uint8(fsm.Level8)
-	}
-	return request(h, q.walk)
+	return request(fsm.ReadHeader{Kind: fsm.QueryConversations, Level: wire.Leader}, q.walk)
 }
 
 // Decode decodes the response.

@@ -24,7 +24,7 @@ type ErasureQuery struct {
 	// conversations that the user left below feature level 2.
 	Exhaustive bool
 	// Authors is like Exhaustive, but also finds the conversations in which the user wrote without being a member, and those that store
-	// reports. It is slow only until the Raft group's [rows.AuthorBackfill] is done, and requires peer protocol version 5.
+	// reports. It is slow only until the Raft group's [rows.AuthorBackfill] is done.
 	Authors bool
 	// Indexed is [Erasure.Indexed] of the previous page.
 	Indexed bool
@@ -61,11 +61,7 @@ func (e *Erasure) walk(c *flat.Codec) {
 
 // Request encodes the query.
 func (q ErasureQuery) Request() ([]byte, error) {
-	h := fsm.ReadHeader{Kind: fsm.QueryErasure, Level: wire.Leader}
-	if q.Authors {
-		h.Wire = uint8(fsm.Level5)
-	}
-	return request(h, q.walk)
+	return request(fsm.ReadHeader{Kind: fsm.QueryErasure, Level: wire.Leader}, q.walk)
 }
 
 // Decode decodes the response.

@@ -65,14 +65,7 @@ func (q *FeedQuery) walk(c *flat.Codec) {
 // Request encodes the query.
 func (q FeedQuery) Request() ([]byte, error) {
 	q.Limit = min(max(q.Limit, 0), FeedRowsMax)
-	h := fsm.ReadHeader{Kind: fsm.QueryFeed, Level: wire.Leader}
-	if q.Details || q.MinVersion != 0 {
-		h.Wire = uint8(fsm.Level6)
-	}
-	if q.Filter != nil {
-		h.Wire = uint8(fsm.Level7)
-	}
-	return request(h, q.walk)
+	return request(fsm.ReadHeader{Kind: fsm.QueryFeed, Level: wire.Leader}, q.walk)
 }
 
 // Decode decodes the response.

@@ -93,8 +93,7 @@ func walkInfo(in *chat.Info, c *flat.Codec) {
 		flat.Byte(c, &m.Role)
 		flat.Uint(c, &m.Seq)
 	}
-	// In peer protocol version 1, the encoding ends here. In versions 2 and 3, it ends after the settings. The fields of
-	// feature level 4 are sent only if one is set, and at that level the cluster can no longer contain older nodes.
+	// The encoding ends early if the remaining fields are not set.
 	s := in.Settings()
 	ofLevel5 := in.MembersMax != 0 || in.Archived || rows.PermissionsLevel(in.Permissions) > fsm.Level5
 	ofLevel4 := ofLevel5 || !in.Permissions.IsZero() || in.Listed || in.NonMember || in.HistoryFrom != 0 || in.Data != "" || in.RestrictedUntilMS != 0

@@ -9,36 +9,7 @@ import (
 	"github.com/chatnode/chatnode/internal/flat"
 )
 
-// since maps each kind of read to the minimum peer protocol version that the read requires, so that the read is not sent to
-// older nodes. A kind that is missing here is rejected. A new option for an existing kind raises the required version only for
-// the requests that use the option.
-var since = [...]uint8{
-	fsm.QueryPage: 1, fsm.QueryInfo: 1, fsm.QueryProof: 1,
-	fsm.QueryFeed: 2, fsm.QueryMarks: 2, fsm.QueryMessages: 2, fsm.QueryAccesses: 2,
-	fsm.QuerySharing: 2, fsm.QueryThread: 2, fsm.QueryPins: 2,
-	fsm.QueryWebhook: 4, fsm.QueryWebhooks: 4,
-	fsm.QueryInvitation: 3, fsm.QueryMembers: 3, fsm.QueryCommon: 3, fsm.QueryCircle: 3, fsm.QueryHeld: 3,
-	fsm.QueryGrants:   4,
-	fsm.QueryTimeline: 3, fsm.QueryUnread: 3, fsm.QueryFollowing: 3,
-	fsm.QueryFile: 3, fsm.QueryGallery: 3, fsm.QueryFileUsage: 3, fsm.QueryFates: 3,
-	fsm.QueryPicture: 3, fsm.QuerySource: 3, fsm.QueryReactors: 3, fsm.QueryKeys: 3,
-
-	fsm.QueryConversations: 4, fsm.QueryErasure: 4, fsm.QuerySent: 5, fsm.QueryMissed: 5,
-
-	fsm.QueryRestrictions: 4, fsm.QueryInviteLinks: 4, fsm.QueryDuties: 4, fsm.QueryRanking: 4, fsm.QueryMentioners: 4, fsm.QueryCases: 4,
-	fsm.QueryChannel: 4, fsm.QueryRestrictedIn: 4,
-
-	fsm.QueryRoster: 5, fsm.QueryRoles: 5, fsm.QueryMemberKeys: 5, fsm.QueryBlocked: 5,
-	fsm.QueryImports: 5, fsm.QueryImportLog: 5,
-
-	fsm.QueryTie: 6, fsm.QueryAcquaintances: 6,
-
-	fsm.QueryOpening: 8,
-	fsm.QueryReacted: 9, fsm.QueryCall: 9,
-}
-
 func request(h fsm.ReadHeader, walk func(*flat.Codec)) ([]byte, error) {
-	h.Wire = max(h.Wire, since[h.Kind])
 	b, err := h.Append(make([]byte, 0, 64))
 	c := flat.Writer(b)
 	walk(c)

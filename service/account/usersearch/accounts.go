@@ -18,11 +18,7 @@ import (
 // AccountsMax is the maximum number of accounts in one page. A page of the longest names and addresses fits into one message between nodes.
 const AccountsMax = 200
 
-const (
-	accountsWire = 4
-
-	accountTextBytesMax = 1024 // a longer display name or email address is truncated in the results
-)
+const accountTextBytesMax = 1024 // a longer display name or email address is truncated in the results
 
 // Filter restricts a list of accounts to one type or status.
 type Filter uint8
@@ -132,7 +128,7 @@ func (p *AccountsPage) walk(c *flat.Codec) {
 
 // Request encodes the query.
 func (q AccountsQuery) Request() ([]byte, error) {
-	h := fsm.ReadHeader{Wire: accountsWire, Kind: fsm.QueryAccounts, Level: wire.Linearizable}
+	h := fsm.ReadHeader{Kind: fsm.QueryAccounts, Level: wire.Linearizable}
 	b, err := h.Append(nil)
 	return flat.Encode(b, q.walk), err
 }

@@ -13,8 +13,6 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-const namesakesWire = 6
-
 // NameHash identifies a display name regardless of case and accents. A collision only makes two names look alike.
 type NameHash uint64
 
@@ -68,7 +66,7 @@ func (q *NamesakesQuery) walk(c *flat.Codec) { flat.Uint(c, &q.Name) }
 
 // Request encodes the query.
 func (q NamesakesQuery) Request() ([]byte, error) {
-	h := fsm.ReadHeader{Wire: namesakesWire, Kind: fsm.QueryNamesakes, Level: wire.Leader}
+	h := fsm.ReadHeader{Kind: fsm.QueryNamesakes, Level: wire.Leader}
 	b, err := h.Append(nil)
 	return flat.Encode(b, q.walk), err
 }

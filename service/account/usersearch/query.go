@@ -20,11 +20,7 @@ const (
 	KeysMax      = 50_000 // the maximum users per list; two full lists fit into one message between nodes
 )
 
-const (
-	readWire = 3
-
-	wordsBytesMax = 256 // the length of the name prefix that determines the sort order
-)
+const wordsBytesMax = 256 // the length of the name prefix that determines the sort order
 
 // Reach specifies who may find a user. Larger values are more restrictive.
 type Reach uint8
@@ -121,7 +117,7 @@ func walkFound(list *[]Person, c *flat.Codec) {
 
 // Request encodes the query.
 func (q Query) Request() ([]byte, error) {
-	h := fsm.ReadHeader{Wire: readWire, Kind: fsm.QueryUserSearch, Level: wire.Leader}
+	h := fsm.ReadHeader{Kind: fsm.QueryUserSearch, Level: wire.Leader}
 	b, err := h.Append(nil)
 	return flat.Encode(b, q.walk), err
 }
