@@ -422,14 +422,14 @@ type CreateRequest struct {
 	Header
 	Kind        chat.Kind
 	To          chat.UserID // The other user of a direct conversation. Use it instead of conv and members.
-	Title       string      // The display name, without surrounding whitespace or invisible characters. At most 256 bytes below feature level 3.
+	Title       string      // The display name, without surrounding whitespace or invisible characters.
 	Policy      chat.HistoryPolicy
-	MembersMax  uint64 // The member limit: at most 500 for a group, and 100,000 for a channel. Above 10,000, it requires the feature large_channels.
+	MembersMax  uint64 // The member limit: at most 500 for a group, and 100,000 for a channel.
 	Members     []chat.Change
 	Text        string           // For an end-to-end encrypted conversation (conv begins with d~~): the signed statement of its first key.
 	Boxes       []chat.Box       // For an end-to-end encrypted conversation: one wrapped key for each member.
-	Listed      bool             // Set to true to create a public channel that is in the channel directory. Requires the feature channels.
-	Data        chat.Data        // The application's custom data. Requires the feature channels.
+	Listed      bool             // Set to true to create a public channel that is in the channel directory.
+	Data        chat.Data        // The application's custom data.
 	Permissions chat.Permissions // Requires feature level 4.
 }
 
@@ -450,12 +450,12 @@ type SendRequest struct {
 	Attachments []chat.Attachment
 	Forward     Source        // The message to forward. Use it instead of text.
 	Preview     string        // A URL in the text for which the server adds a link preview.
-	Data        chat.Data     // Custom data: a JSON object of at most 4096 bytes. Requires the feature data.
-	More        bool          // Set to true to stream the message. An edit without more finishes it. Requires the feature streaming.
-	Buttons     []chat.Button // The choices that the message offers. Requires the feature buttons.
-	Click       string        // The value of a button of the message target. The text must be its label. Requires the feature buttons.
-	Inline      bool          // Set to true to show a click in the conversation too, as an ordinary reply. Requires the feature inline_clicks.
-	Poll        *chat.NewPoll // Makes the message a poll. Requires the feature polls.
+	Data        chat.Data     // Custom data: a JSON object of at most 4096 bytes.
+	More        bool          // Set to true to stream the message. An edit without more finishes it.
+	Buttons     []chat.Button // The choices that the message offers.
+	Click       string        // The value of a button of the message target. The text must be its label.
+	Inline      bool          // Set to true to show a click in the conversation too, as an ordinary reply.
+	Poll        *chat.NewPoll // Makes the message a poll.
 	KeepUnread  bool          // Ignored, because sending marks nothing as read. A node of release 0.9.0 marks the conversation as read unless this is true.
 }
 
@@ -466,7 +466,7 @@ func (*SendRequest) Type() Type { return Send }
 type MembersRequest struct {
 	Header
 	Changes []chat.Change
-	Unread  bool // Set to true to let added members start with the history unread. Requires the feature keep_unread.
+	Unread  bool // Set to true to let added members start with the history unread.
 }
 
 // Type implements [Request].
@@ -539,8 +539,8 @@ type FeedRequest struct {
 	Limit   uint64
 	First   uint64      // The number of conversations for which to include the latest entries.
 	Entries uint64      // The number of entries to include for each conversation selected by first.
-	Last    bool        // If true, rows and later updates include last and data. Requires the feature last_message, and is ignored without it.
-	Filter  *FeedFilter // Returns only the matching conversations. Requires the feature feed_filters.
+	Last    bool        // If true, rows and later updates include last and data.
+	Filter  *FeedFilter // Returns only the matching conversations.
 	List    uint64      // A number that the client chooses for a filtered list. The server then pushes the list's changes with that number.
 	Close   bool        // If true, ends the updates of the given list. The server responds with marked.
 	Sealed  bool        // Includes end-to-end encrypted conversations. Over WebSocket, the hello frame sets this.
@@ -569,12 +569,12 @@ func (*PingRequest) Type() Type { return Ping }
 // AlterRequest changes the settings of a conversation. The server responds with ack.
 type AlterRequest struct {
 	Header
-	Listed       *bool              // Whether the public channel is in the channel directory, so that any user can join it. Requires the feature channels.
-	Policy       chat.HistoryPolicy // Whether new members can read the entries between this change and their joining. Requires the feature channels.
+	Listed       *bool              // Whether the public channel is in the channel directory, so that any user can join it.
+	Policy       chat.HistoryPolicy // Whether new members can read the entries between this change and their joining.
 	ShareHistory bool               // With the policy all: also share the entries before this change. Only owners can set it.
-	Data         chat.Data          // Replaces the application's custom data. An empty object removes it. Requires the feature channels.
-	MembersMax   uint64             // The member limit: at least the number of members, and at most 500 for a group or 100,000 for a channel. Requires the feature large_channels.
-	Archived     *bool              // Archives a channel for everyone, which makes it read-only, or restores it. Requires the feature archived_channels.
+	Data         chat.Data          // Replaces the application's custom data. An empty object removes it.
+	MembersMax   uint64             // The member limit: at least the number of members, and at most 500 for a group or 100,000 for a channel.
+	Archived     *bool              // Archives a channel for everyone, which makes it read-only, or restores it.
 	Fields       chat.AlterFields   // Selects the fields of Settings to change.
 	Settings     chat.Settings
 	Permissions  chat.Permissions // Requires feature level 4.
@@ -590,7 +590,7 @@ type InviteRequest struct {
 	Uses      *uint64 // How many users can accept the invitation. 0 revokes it.
 	ExpiresMS int64
 	Code      string
-	Guest     bool // Whether the people who register with the invitation become guests. The default is true, except for a public channel. Requires the feature guests.
+	Guest     bool // Whether the people who register with the invitation become guests. The default is true, except for a public channel.
 	Member    bool // The field guest is false, as opposed to omitted.
 }
 
@@ -601,7 +601,7 @@ func (*InviteRequest) Type() Type { return Invite }
 type AcceptRequest struct {
 	Header
 	Code   string // The invitation code. Required unless listed is set.
-	Listed bool   // Set to true, instead of code, to join a channel of the channel directory. Requires the feature channels.
+	Listed bool   // Set to true, instead of code, to join a channel of the channel directory.
 }
 
 // Type implements [Request].
@@ -683,12 +683,12 @@ type EditRequest struct {
 	Header
 	Target      chat.Seq // The sequence number of the message.
 	Text        string
-	Mentions    []chat.UserID // The new mentions. If omitted, or below feature level 3, the mentions do not change.
+	Mentions    []chat.UserID // The new mentions. If omitted, the mentions do not change.
 	Preview     string        // A URL in the new text for which the server adds a link preview, replacing the current one.
-	ContentType string        // The new media type. If omitted, it does not change. Requires the feature edit_content_type.
-	Data        chat.Data     // The new custom data. If omitted, it does not change. Requires the feature data.
-	More        bool          // Set to true to keep a streamed message unfinished. Requires the feature streaming.
-	Buttons     []chat.Button // The new buttons. An empty list removes them. If omitted, they do not change. Requires the feature buttons.
+	ContentType string        // The new media type. If omitted, it does not change.
+	Data        chat.Data     // The new custom data. If omitted, it does not change.
+	More        bool          // Set to true to keep a streamed message unfinished.
+	Buttons     []chat.Button // The new buttons. An empty list removes them. If omitted, they do not change.
 }
 
 // Type implements [Request].
@@ -709,7 +709,7 @@ type ReactRequest struct {
 	Header
 	Target chat.Seq // The sequence number of the message.
 	Text   string   // The emoji, at most 64 bytes unless it is encrypted. An empty text removes the user's latest reaction.
-	Action string   // Adds or removes only this emoji. If omitted, the emoji replaces the one in own. Requires the feature multiple_reactions.
+	Action string   // Adds or removes only this emoji. If omitted, the emoji replaces the one in own.
 }
 
 // Type implements [Request].
@@ -785,7 +785,7 @@ type DraftsRequest struct {
 	Header
 	Since           uint64 // Return only the drafts that changed after this version.
 	Follow          bool   // Set to true to receive drafts_changed frames on this connection.
-	FollowScheduled bool   // Set to true to receive scheduled_changed frames on this connection. Requires the feature scheduled.
+	FollowScheduled bool   // Set to true to receive scheduled_changed frames on this connection.
 }
 
 // Type implements [Request].
@@ -796,10 +796,10 @@ type SearchRequest struct {
 	Header
 	Text      string
 	Mentioned bool   // Set to true, instead of text, to list the messages that mention the user.
-	Prefix    bool   // Set to true to match unquoted words as prefixes. Ignored unless the server has the prefix feature.
+	Prefix    bool   // Set to true to match unquoted words as prefixes.
 	Operators bool   // Ignored, because operators are always enabled. A node of release 0.9.0 recognizes them only if it is true.
-	Languages string // The languages whose word forms match, such as de,en. Ignored unless the server has the search_operators feature.
-	Public    bool   // Set to true to also search the listed channels that the user has not joined. Requires the search_public feature.
+	Languages string // The languages whose word forms match, such as de,en.
+	Public    bool   // Set to true to also search the listed channels that the user has not joined.
 	Zone      string // The time zone of the dates in text: a name such as Europe/Berlin, or an offset such as +02:00.
 	Place     string // The pagination cursor from the previous page. Omit it for the first page.
 	Limit     uint64
@@ -1089,7 +1089,7 @@ type LastMessage struct {
 	ExpiresMS      int64         // When retention removes the message, in Unix milliseconds. Omitted if the message does not expire.
 	Blocked        bool          // True if the user has blocked the sender. The text and the attachments are then omitted.
 	Device         chat.DeviceID // The sender's device. Sent only together with salt.
-	Salt           chat.Salt     // Sent if the message is the conversation's latest entry, and has no other content. With the row's msg_no, it is then a complete entry, which the client need not read. Requires feature level 9.
+	Salt           chat.Salt     // Sent if the message is the conversation's latest entry, and has no other content. With the row's msg_no, it is then a complete entry, which the client need not read.
 }
 
 const (

@@ -81,7 +81,7 @@ var entry = existing("chat.Entry", "is one record in the log of a conversation, 
 	always("time", unixMS, "The time in Unix milliseconds. It never decreases within a conversation."),
 	always("sender", userID),
 	optional("device", anyDeviceID),
-	optional("id", ownID(), "The UUID as the sender wrote it (lowercase below feature level 3). Omitted if no client supplied one.").as("ClientID"),
+	optional("id", ownID(), "The UUID as the sender wrote it. Omitted if no client supplied one.").as("ClientID"),
 	always("type", entryType, "One of "+entryTypes+". Later releases may add types.").from("shownType(v)"),
 	always("was", entryType, "The original type of a deleted entry.").as("Type").from("EntryTypeName(v.Type)").when("v.Erased()"),
 	optional("target", seqOf, "The sequence number of the entry that this entry replies to or changes."),
@@ -159,7 +159,7 @@ func permissions() (rows []row) {
 		if f.Default == "" {
 			byDefault = "By default, admins and the members of small groups can"
 		}
-		doc := "Who can " + f.Action + ". " + byDefault + ". Requires the feature " + f.Feature + "."
+		doc := "Who can " + f.Action + ". " + byDefault + "."
 		rows = append(rows, optional(f.Name, permission, doc).as("Permissions."+reflect.TypeFor[chat.Permissions]().Field(i).Name))
 	}
 	return rows
@@ -179,9 +179,9 @@ var info = existing("chat.Info", "", slices.Concat([]row{conv, always("kind", co
 	always("time", unixMS),
 	always("root", hash),
 	optional("role", role, "The caller's role. It is reader if the caller reads a public channel without being a member."),
-	optional("non_member", boolean, "True if the caller reads a public channel without being a member. Requires the feature channels."),
+	optional("non_member", boolean, "True if the caller reads a public channel without being a member."),
 	optional("restricted_until", unixMS, "If an admin has restricted the caller from posting: when the restriction expires, in Unix milliseconds."),
-	optional("members_max", integer("int"), "The member limit of a group or channel. Requires the feature large_channels."),
+	optional("members_max", integer("int"), "The member limit of a group or channel."),
 	always("member_count", integer("int")),
 	always("members", list(nested(member), limit("MembersMax")).max(chat.InfoMembersMax)),
 })...)
@@ -199,7 +199,7 @@ var lastMessage = declared("LastMessage", "summarizes the latest message that th
 	optional("blocked", boolean, "True if the user has blocked the sender. The text and the attachments are then omitted."),
 	optional("device", anyDeviceID, "The sender's device. Sent only together with salt."),
 	always("salt", hexadecimal("chat.Salt", 32), "Sent if the message is the conversation's latest entry, and has no other content. "+
-		"With the row's msg_no, it is then a complete entry, which the client need not read. Requires feature level 9.").when("v.Salt != (chat.Salt{})"),
+		"With the row's msg_no, it is then a complete entry, which the client need not read.").when("v.Salt != (chat.Salt{})"),
 )
 
 var feedRow = declared("FeedRow", "is one conversation in a user's conversation list.",

@@ -174,7 +174,7 @@ var bodies = views{
 	"Erase": {of: find(requests, "erase"), without: "conv id target"},
 
 	"ImportPermissions": {without: "post", of: &object{
-		name: "import_permissions", doc: "are the permissions that a settings entry changes. They require feature level 7.", rows: permissions(),
+		name: "import_permissions", doc: "are the permissions that a settings entry changes.", rows: permissions(),
 	}},
 }
 

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"net"
-	"regexp"
 	"strings"
 	"testing"
 
@@ -12,13 +11,11 @@ import (
 	"github.com/chatnode/chatnode/node"
 )
 
-// TestSchemasNameTheLimitOfTitles checks that the schemas and the documentation state both title limits.
-// Below feature level 3 the limit is in bytes, which maxLength cannot express because it counts characters.
+// TestSchemasNameTheLimitOfTitles checks that the schemas and the documentation state the maximum length of a title.
 func TestSchemasNameTheLimitOfTitles(t *testing.T) {
 	type schema struct {
-		MaxLength   int
-		Description string
-		Properties  map[string]*schema
+		MaxLength  int
+		Properties map[string]*schema
 	}
 	for file, name := range map[string]string{"api/openapi.json": "Create", "ws/asyncapi.json": "client_create"} {
 		var doc struct {
@@ -32,18 +29,12 @@ func TestSchemasNameTheLimitOfTitles(t *testing.T) {
 			t.Errorf("%s has no %s with a title", file, name)
 			continue
 		}
-		title := of.Properties["title"]
-		if want := fmt.Sprintf("%d bytes", chat.TitleBytesMax); title.MaxLength != chat.TitleBytesMax || !strings.Contains(title.Description, want) {
-			t.Errorf("%s: the title is %+v, want at most %s", file, *title, want)
+		if got := of.Properties["title"].MaxLength; got != chat.TitleRunesMax {
+			t.Errorf("%s: a title has at most %d characters, want %d", file, got, chat.TitleRunesMax)
 		}
 	}
-	for page, want := range map[string]string{
-		"docs/reference/limits.md":   fmt.Sprintf(`\| Conversation title \| %d characters \|`, chat.TitleRunesMax),
-		"docs/operations/upgrade.md": fmt.Sprintf(`(?i)title[^.]*\b%d\sbytes`, chat.TitleBytesMax),
-	} {
-		if !regexp.MustCompile(want).MatchString(read(t, page)) {
-			t.Errorf("%s does not state the title limit: no match for %s", page, want)
-		}
+	if want := fmt.Sprintf("| Conversation title | %d characters |", chat.TitleRunesMax); !strings.Contains(read(t, "docs/reference/limits.md"), want) {
+		t.Errorf("docs/reference/limits.md does not contain %q", want)
 	}
 }
 

@@ -149,7 +149,7 @@ export interface Entry {
   time: number;
   sender: string;
   device?: string;
-  /** The UUID as the sender wrote it (lowercase below feature level 3). Omitted if no client supplied one. */
+  /** The UUID as the sender wrote it. Omitted if no client supplied one. */
   id?: string;
   /** One of created, message, member_added, member_removed, role_changed, edit, redact, react, key, erased. Later releases may add types. */
   type: EntryType;
@@ -314,15 +314,15 @@ export interface Info {
   retention_ms?: number;
   /** Slow mode: the minimum interval between a member's messages, in milliseconds. Admins and owners are exempt; 0 turns slow mode off. */
   slow_ms?: number;
-  /** Who can send and edit messages. The default is members. Requires the feature permissions. */
+  /** Who can send and edit messages. The default is members. */
   post?: "admins" | "members";
-  /** Who can add members and create invitations. The default is admins. Requires the feature channels. */
+  /** Who can add members and create invitations. The default is admins. */
   invite?: "admins" | "members";
-  /** Who can use @all and @here. By default, admins and the members of small groups can. Requires the feature channels. */
+  /** Who can use @all and @here. By default, admins and the members of small groups can. */
   everyone?: "admins" | "members";
-  /** Who can pin and unpin messages. The default is admins. Requires the feature member_permissions. */
+  /** Who can pin and unpin messages. The default is admins. */
   pin_messages?: "admins" | "members";
-  /** Who can change the topic. The default is admins. Requires the feature member_permissions. */
+  /** Who can change the topic. The default is admins. */
   set_topic?: "admins" | "members";
   /** The sequence numbers of the pinned messages, in the order in which they were pinned. */
   pinned?: number[];
@@ -343,11 +343,11 @@ export interface Info {
   root: string;
   /** The caller's role. It is reader if the caller reads a public channel without being a member. */
   role: Role;
-  /** True if the caller reads a public channel without being a member. Requires the feature channels. */
+  /** True if the caller reads a public channel without being a member. */
   non_member?: boolean;
   /** If an admin has restricted the caller from posting: when the restriction expires, in Unix milliseconds. */
   restricted_until?: number;
-  /** The member limit of a group or channel. Requires the feature large_channels. */
+  /** The member limit of a group or channel. */
   members_max?: number;
   member_count: number;
   members: { user: string; role: Role; seq: number }[];
@@ -404,7 +404,7 @@ export interface LastMessage {
   blocked?: boolean;
   /** The sender's device. Sent only together with salt. */
   device?: string;
-  /** Sent if the message is the conversation's latest entry, and has no other content. With the row's msg_no, it is then a complete entry, which the client need not read. Requires feature level 9. */
+  /** Sent if the message is the conversation's latest entry, and has no other content. With the row's msg_no, it is then a complete entry, which the client need not read. */
   salt?: string;
 }
 
@@ -554,27 +554,27 @@ export interface Settings {
   retention_ms?: number;
   /** Slow mode: the minimum interval between a member's messages, in milliseconds. Admins and owners are exempt; 0 turns slow mode off. */
   slow_ms?: number;
-  /** Who can send and edit messages. The default is members. Requires the feature permissions. */
+  /** Who can send and edit messages. The default is members. */
   post?: "admins" | "members";
-  /** Who can add members and create invitations. The default is admins. Requires the feature channels. */
+  /** Who can add members and create invitations. The default is admins. */
   invite?: "admins" | "members";
-  /** Who can use @all and @here. By default, admins and the members of small groups can. Requires the feature channels. */
+  /** Who can use @all and @here. By default, admins and the members of small groups can. */
   everyone?: "admins" | "members";
-  /** Who can pin and unpin messages. The default is admins. Requires the feature member_permissions. */
+  /** Who can pin and unpin messages. The default is admins. */
   pin_messages?: "admins" | "members";
-  /** Who can change the topic. The default is admins. Requires the feature member_permissions. */
+  /** Who can change the topic. The default is admins. */
   set_topic?: "admins" | "members";
-  /** Whether the public channel is in the channel directory, so that any user can join it. Requires the feature channels. */
+  /** Whether the public channel is in the channel directory, so that any user can join it. */
   listed?: boolean;
-  /** Whether new members can read the entries between this change and their joining. Requires the feature channels. */
+  /** Whether new members can read the entries between this change and their joining. */
   policy?: Policy;
   /** With the policy all: also share the entries before this change. Only owners can set it. */
   share_history?: boolean;
-  /** Replaces the application's custom data. An empty object removes it. Requires the feature channels. */
+  /** Replaces the application's custom data. An empty object removes it. */
   data?: Data;
-  /** The member limit: at least the number of members, and at most 500 for a group or 100,000 for a channel. Requires the feature large_channels. */
+  /** The member limit: at least the number of members, and at most 500 for a group or 100,000 for a channel. */
   members_max?: number;
-  /** Archives a channel for everyone, which makes it read-only, or restores it. Requires the feature archived_channels. */
+  /** Archives a channel for everyone, which makes it read-only, or restores it. */
   archived?: boolean;
 }
 

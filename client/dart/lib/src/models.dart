@@ -692,7 +692,7 @@ final class LastMessage {
   final String id;
 
   /// Sent if the message is the conversation's latest entry, and has no other content. With the row's msg_no, it is then a complete entry, which
-  /// the client need not read. Requires feature level 9.
+  /// the client need not read.
   final String salt;
 
   /// The first 200 characters of the current text. Omitted in an end-to-end encrypted conversation.
@@ -1136,19 +1136,19 @@ final class MessageEdit {
   /// At most 99999 characters unless it is encrypted.
   final String text;
 
-  /// The new buttons. An empty list removes them. If omitted, they do not change. Requires the feature buttons.
+  /// The new buttons. An empty list removes them. If omitted, they do not change.
   final List<Button>? buttons;
 
-  /// The new media type. If omitted, it does not change. Requires the feature edit_content_type.
+  /// The new media type. If omitted, it does not change.
   final String? contentType;
 
-  /// The new custom data. If omitted, it does not change. Requires the feature data.
+  /// The new custom data. If omitted, it does not change.
   final Json? data;
 
-  /// The new mentions. If omitted, or below feature level 3, the mentions do not change.
+  /// The new mentions. If omitted, the mentions do not change.
   final List<String>? mentions;
 
-  /// Set to true to keep a streamed message unfinished. Requires the feature streaming.
+  /// Set to true to keep a streamed message unfinished.
   final bool? more;
 
   /// A URL in the new text for which the server adds a link preview, replacing the current one.
@@ -1231,38 +1231,38 @@ final class NewConversation {
   /// The conversation ID.
   final String? conv;
 
-  /// The application's custom data. Requires the feature channels.
+  /// The application's custom data.
   final Json? data;
 
-  /// Who can use @all and @here. By default, admins and the members of small groups can. Requires the feature channels.
+  /// Who can use @all and @here. By default, admins and the members of small groups can.
   final String? everyone;
 
-  /// Who can add members and create invitations. The default is admins. Requires the feature channels.
+  /// Who can add members and create invitations. The default is admins.
   final String? invite;
 
-  /// Set to true to create a public channel that is in the channel directory. Requires the feature channels.
+  /// Set to true to create a public channel that is in the channel directory.
   final bool? listed;
 
   final List<MemberChange>? members;
 
-  /// The member limit: at most 500 for a group, and 100,000 for a channel. Above 10,000, it requires the feature large_channels.
+  /// The member limit: at most 500 for a group, and 100,000 for a channel.
   final int? membersMax;
 
-  /// Who can pin and unpin messages. The default is admins. Requires the feature member_permissions.
+  /// Who can pin and unpin messages. The default is admins.
   final String? pinMessages;
 
   final String? policy;
 
-  /// Who can send and edit messages. The default is members. Requires the feature permissions.
+  /// Who can send and edit messages. The default is members.
   final String? post;
 
-  /// Who can change the topic. The default is admins. Requires the feature member_permissions.
+  /// Who can change the topic. The default is admins.
   final String? setTopic;
 
   /// For an end-to-end encrypted conversation (conv begins with d~~): the signed statement of its first key.
   final String? text;
 
-  /// The display name, without surrounding whitespace or invisible characters. At most 256 bytes below feature level 3.
+  /// The display name, without surrounding whitespace or invisible characters.
   final String? title;
 
   /// The other user of a direct conversation. Use it instead of conv and members.
@@ -1336,15 +1336,15 @@ final class NewMessage {
 
   final List<Attachment>? attachments;
 
-  /// The choices that the message offers. Requires the feature buttons.
+  /// The choices that the message offers.
   final List<Button>? buttons;
 
-  /// The value of a button of the message target. The text must be its label. Requires the feature buttons.
+  /// The value of a button of the message target. The text must be its label.
   final String? click;
 
   final String? contentType;
 
-  /// Custom data: a JSON object of at most 4096 bytes. Requires the feature data.
+  /// Custom data: a JSON object of at most 4096 bytes.
   final Json? data;
 
   /// Mentions all members (all) or the members who are connected (here).
@@ -1353,7 +1353,7 @@ final class NewMessage {
   /// The message to forward. Use it instead of text. Source identifies a message to forward.
   final MessageRef? forward;
 
-  /// Set to true to show a click in the conversation too, as an ordinary reply. Requires the feature inline_clicks.
+  /// Set to true to show a click in the conversation too, as an ordinary reply.
   final bool? inline;
 
   /// Ignored, because sending marks nothing as read. A node of release 0.9.0 marks the conversation as read unless this is true.
@@ -1361,13 +1361,13 @@ final class NewMessage {
 
   final List<String>? mentions;
 
-  /// Set to true to stream the message. An edit without more finishes it. Requires the feature streaming.
+  /// Set to true to stream the message. An edit without more finishes it.
   final bool? more;
 
   /// Makes the reply appear only in its thread. Requires target.
   final String? only;
 
-  /// Makes the message a poll. Requires the feature polls.
+  /// Makes the message a poll.
   final NewPoll? poll;
 
   /// A URL in the text for which the server adds a link preview.
@@ -1696,10 +1696,10 @@ final class PushSubscription {
 
   final String kind;
 
-  /// For FCM: the Android notification channel, if its ID is not default. Requires the feature push_app_options.
+  /// For FCM: the Android notification channel, if its ID is not default.
   final String? channel;
 
-  /// For FCM: if true, the device receives data messages, which the app displays. Requires the feature push_app_options.
+  /// For FCM: if true, the device receives data messages, which the app displays.
   final bool? dataOnly;
 
   /// The endpoint URL of the Web Push subscription, or the URL of the webhook.
@@ -1711,7 +1711,7 @@ final class PushSubscription {
   /// The encryption keys of the browser's Web Push subscription.
   final WebPushKeys? keys;
 
-  /// The language of notifications, as a BCP 47 tag such as de or pt-BR. The default is English. Requires the feature push_locale.
+  /// The language of notifications, as a BCP 47 tag such as de or pt-BR. The default is English.
   final String? locale;
 
   /// For a webhook: if true, it receives notifications according to the user's preferences instead of all entries.
@@ -1720,19 +1720,19 @@ final class PushSubscription {
   /// If true, the device also receives a notification with the field read when a message that it was notified of has been read.
   final bool? retract;
 
-  /// For APNs: whether the token is from the sandbox. The default is push.apns.sandbox. Requires the feature push_app_options.
+  /// For APNs: whether the token is from the sandbox. The default is push.apns.sandbox.
   final bool? sandbox;
 
   /// The secret with which the server signs webhook requests.
   final String? secret;
 
-  /// If true, other users' shared subscriptions to the same token or endpoint are kept. Requires the feature push_shared.
+  /// If true, other users' shared subscriptions to the same token or endpoint are kept.
   final bool? shared;
 
   /// The FCM or APNs device token of a mobile app.
   final String? token;
 
-  /// For APNs: the app's bundle ID. The default is push.apns.topic. Requires the feature push_app_options.
+  /// For APNs: the app's bundle ID. The default is push.apns.topic.
   final String? topic;
 
   Json toJson() => {

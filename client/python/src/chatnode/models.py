@@ -284,7 +284,7 @@ class Entry(Struct, frozen=True, kw_only=True, omit_defaults=True, repr_omit_def
     changes: tuple[MemberChange, ...] = ()
     content_type: str = ""
     id: str = ""
-    """The UUID as the sender wrote it (lowercase below feature level 3). Omitted if no client supplied one."""
+    """The UUID as the sender wrote it. Omitted if no client supplied one."""
     kind: str = ""
     members_max: int = 0
     only: str = ""
@@ -343,7 +343,7 @@ class LastMessage(Struct, frozen=True, kw_only=True, omit_defaults=True, repr_om
     """The UUID as the sender wrote it."""
     salt: str = ""
     """Sent if the message is the conversation's latest entry, and has no other content. With the row's msg_no, it is then a complete entry, which
-    the client need not read. Requires feature level 9."""
+    the client need not read."""
     text: str = ""
     """The first 200 characters of the current text. Omitted in an end-to-end encrypted conversation."""
 
@@ -480,15 +480,15 @@ class MessageEdit(Struct, frozen=True, kw_only=True, omit_defaults=True, repr_om
     text: str
     """At most 99999 characters unless it is encrypted."""
     buttons: Sequence[Button] | None = None
-    """The new buttons. An empty list removes them. If omitted, they do not change. Requires the feature buttons."""
+    """The new buttons. An empty list removes them. If omitted, they do not change."""
     content_type: str | None = None
-    """The new media type. If omitted, it does not change. Requires the feature edit_content_type."""
+    """The new media type. If omitted, it does not change."""
     data: Mapping[str, Any] | None = None
-    """The new custom data. If omitted, it does not change. Requires the feature data."""
+    """The new custom data. If omitted, it does not change."""
     mentions: Sequence[str] | None = None
-    """The new mentions. If omitted, or below feature level 3, the mentions do not change."""
+    """The new mentions. If omitted, the mentions do not change."""
     more: bool | None = None
-    """Set to true to keep a streamed message unfinished. Requires the feature streaming."""
+    """Set to true to keep a streamed message unfinished."""
     preview: str | None = None
     """A URL in the new text for which the server adds a link preview, replacing the current one."""
 
@@ -508,27 +508,27 @@ class NewConversation(Struct, frozen=True, kw_only=True, omit_defaults=True, rep
     conv: str | None = None
     """The conversation ID."""
     data: Mapping[str, Any] | None = None
-    """The application's custom data. Requires the feature channels."""
+    """The application's custom data."""
     everyone: str | None = None
-    """Who can use @all and @here. By default, admins and the members of small groups can. Requires the feature channels."""
+    """Who can use @all and @here. By default, admins and the members of small groups can."""
     invite: str | None = None
-    """Who can add members and create invitations. The default is admins. Requires the feature channels."""
+    """Who can add members and create invitations. The default is admins."""
     listed: bool | None = None
-    """Set to true to create a public channel that is in the channel directory. Requires the feature channels."""
+    """Set to true to create a public channel that is in the channel directory."""
     members: Sequence[MemberChange] | None = None
     members_max: int | None = None
-    """The member limit: at most 500 for a group, and 100,000 for a channel. Above 10,000, it requires the feature large_channels."""
+    """The member limit: at most 500 for a group, and 100,000 for a channel."""
     pin_messages: str | None = None
-    """Who can pin and unpin messages. The default is admins. Requires the feature member_permissions."""
+    """Who can pin and unpin messages. The default is admins."""
     policy: str | None = None
     post: str | None = None
-    """Who can send and edit messages. The default is members. Requires the feature permissions."""
+    """Who can send and edit messages. The default is members."""
     set_topic: str | None = None
-    """Who can change the topic. The default is admins. Requires the feature member_permissions."""
+    """Who can change the topic. The default is admins."""
     text: str | None = None
     """For an end-to-end encrypted conversation (conv begins with d~~): the signed statement of its first key."""
     title: str | None = None
-    """The display name, without surrounding whitespace or invisible characters. At most 256 bytes below feature level 3."""
+    """The display name, without surrounding whitespace or invisible characters."""
     to: str | None = None
     """The other user of a direct conversation. Use it instead of conv and members."""
 
@@ -540,27 +540,27 @@ class NewMessage(Struct, frozen=True, kw_only=True, omit_defaults=True, repr_omi
     """The ID of an earlier message that must be stored before this one."""
     attachments: Sequence[Attachment] | None = None
     buttons: Sequence[Button] | None = None
-    """The choices that the message offers. Requires the feature buttons."""
+    """The choices that the message offers."""
     click: str | None = None
-    """The value of a button of the message target. The text must be its label. Requires the feature buttons."""
+    """The value of a button of the message target. The text must be its label."""
     content_type: str | None = None
     data: Mapping[str, Any] | None = None
-    """Custom data: a JSON object of at most 4096 bytes. Requires the feature data."""
+    """Custom data: a JSON object of at most 4096 bytes."""
     everyone: str | None = None
     """Mentions all members (all) or the members who are connected (here)."""
     forward: MessageRef | None = None
     """The message to forward. Use it instead of text. Source identifies a message to forward."""
     inline: bool | None = None
-    """Set to true to show a click in the conversation too, as an ordinary reply. Requires the feature inline_clicks."""
+    """Set to true to show a click in the conversation too, as an ordinary reply."""
     keep_unread: bool | None = None
     """Ignored, because sending marks nothing as read. A node of release 0.9.0 marks the conversation as read unless this is true."""
     mentions: Sequence[str] | None = None
     more: bool | None = None
-    """Set to true to stream the message. An edit without more finishes it. Requires the feature streaming."""
+    """Set to true to stream the message. An edit without more finishes it."""
     only: str | None = None
     """Makes the reply appear only in its thread. Requires target."""
     poll: NewPoll | None = None
-    """Makes the message a poll. Requires the feature polls."""
+    """Makes the message a poll."""
     preview: str | None = None
     """A URL in the text for which the server adds a link preview."""
     target: int | None = None
@@ -661,9 +661,9 @@ class PushSubscription(Struct, frozen=True, kw_only=True, omit_defaults=True, re
 
     kind: str
     channel: str | None = None
-    """For FCM: the Android notification channel, if its ID is not default. Requires the feature push_app_options."""
+    """For FCM: the Android notification channel, if its ID is not default."""
     data_only: bool | None = None
-    """For FCM: if true, the device receives data messages, which the app displays. Requires the feature push_app_options."""
+    """For FCM: if true, the device receives data messages, which the app displays."""
     endpoint: str | None = None
     """The endpoint URL of the Web Push subscription, or the URL of the webhook."""
     key: str | None = None
@@ -671,21 +671,21 @@ class PushSubscription(Struct, frozen=True, kw_only=True, omit_defaults=True, re
     keys: WebPushKeys | None = None
     """The encryption keys of the browser's Web Push subscription."""
     locale: str | None = None
-    """The language of notifications, as a BCP 47 tag such as de or pt-BR. The default is English. Requires the feature push_locale."""
+    """The language of notifications, as a BCP 47 tag such as de or pt-BR. The default is English."""
     notices: bool | None = None
     """For a webhook: if true, it receives notifications according to the user's preferences instead of all entries."""
     retract: bool | None = None
     """If true, the device also receives a notification with the field read when a message that it was notified of has been read."""
     sandbox: bool | None = None
-    """For APNs: whether the token is from the sandbox. The default is push.apns.sandbox. Requires the feature push_app_options."""
+    """For APNs: whether the token is from the sandbox. The default is push.apns.sandbox."""
     secret: str | None = None
     """The secret with which the server signs webhook requests."""
     shared: bool | None = None
-    """If true, other users' shared subscriptions to the same token or endpoint are kept. Requires the feature push_shared."""
+    """If true, other users' shared subscriptions to the same token or endpoint are kept."""
     token: str | None = None
     """The FCM or APNs device token of a mobile app."""
     topic: str | None = None
-    """For APNs: the app's bundle ID. The default is push.apns.topic. Requires the feature push_app_options."""
+    """For APNs: the app's bundle ID. The default is push.apns.topic."""
 
     def __repr__(self) -> str:
         return "PushSubscription(...)"

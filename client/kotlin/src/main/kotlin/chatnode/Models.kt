@@ -238,7 +238,7 @@ public data class LastMessage(
     val id: String = "",
     /**
      * Sent if the message is the conversation's latest entry, and has no other content. With the row's msg_no, it is then a complete entry, which
-     * the client need not read. Requires feature level 9.
+     * the client need not read.
      */
     val salt: String = "",
     /** The first 200 characters of the current text. Omitted in an end-to-end encrypted conversation. */
@@ -381,15 +381,15 @@ public data class Message(
 public data class MessageEdit(
     /** At most 99999 characters unless it is encrypted. */
     val text: String,
-    /** The new buttons. An empty list removes them. If omitted, they do not change. Requires the feature buttons. */
+    /** The new buttons. An empty list removes them. If omitted, they do not change. */
     val buttons: List<Button>? = null,
-    /** The new media type. If omitted, it does not change. Requires the feature edit_content_type. */
+    /** The new media type. If omitted, it does not change. */
     @SerialName("content_type") val contentType: String? = null,
-    /** The new custom data. If omitted, it does not change. Requires the feature data. */
+    /** The new custom data. If omitted, it does not change. */
     val data: JsonObject? = null,
-    /** The new mentions. If omitted, or below feature level 3, the mentions do not change. */
+    /** The new mentions. If omitted, the mentions do not change. */
     val mentions: List<String>? = null,
-    /** Set to true to keep a streamed message unfinished. Requires the feature streaming. */
+    /** Set to true to keep a streamed message unfinished. */
     val more: Boolean? = null,
     /** A URL in the new text for which the server adds a link preview, replacing the current one. */
     val preview: String? = null,
@@ -409,27 +409,27 @@ public data class NewConversation(
     val kind: String,
     /** The conversation ID. */
     val conv: String? = null,
-    /** The application's custom data. Requires the feature channels. */
+    /** The application's custom data. */
     val data: JsonObject? = null,
-    /** Who can use @all and @here. By default, admins and the members of small groups can. Requires the feature channels. */
+    /** Who can use @all and @here. By default, admins and the members of small groups can. */
     val everyone: String? = null,
-    /** Who can add members and create invitations. The default is admins. Requires the feature channels. */
+    /** Who can add members and create invitations. The default is admins. */
     val invite: String? = null,
-    /** Set to true to create a public channel that is in the channel directory. Requires the feature channels. */
+    /** Set to true to create a public channel that is in the channel directory. */
     val listed: Boolean? = null,
     val members: List<MemberChange>? = null,
-    /** The member limit: at most 500 for a group, and 100,000 for a channel. Above 10,000, it requires the feature large_channels. */
+    /** The member limit: at most 500 for a group, and 100,000 for a channel. */
     @SerialName("members_max") val membersMax: Long? = null,
-    /** Who can pin and unpin messages. The default is admins. Requires the feature member_permissions. */
+    /** Who can pin and unpin messages. The default is admins. */
     @SerialName("pin_messages") val pinMessages: String? = null,
     val policy: String? = null,
-    /** Who can send and edit messages. The default is members. Requires the feature permissions. */
+    /** Who can send and edit messages. The default is members. */
     val post: String? = null,
-    /** Who can change the topic. The default is admins. Requires the feature member_permissions. */
+    /** Who can change the topic. The default is admins. */
     @SerialName("set_topic") val setTopic: String? = null,
     /** For an end-to-end encrypted conversation (conv begins with d~~): the signed statement of its first key. */
     val text: String? = null,
-    /** The display name, without surrounding whitespace or invisible characters. At most 256 bytes below feature level 3. */
+    /** The display name, without surrounding whitespace or invisible characters. */
     val title: String? = null,
     /** The other user of a direct conversation. Use it instead of conv and members. */
     val to: String? = null,
@@ -441,27 +441,27 @@ public data class NewMessage(
     /** The ID of an earlier message that must be stored before this one. */
     val after: String? = null,
     val attachments: List<Attachment>? = null,
-    /** The choices that the message offers. Requires the feature buttons. */
+    /** The choices that the message offers. */
     val buttons: List<Button>? = null,
-    /** The value of a button of the message target. The text must be its label. Requires the feature buttons. */
+    /** The value of a button of the message target. The text must be its label. */
     val click: String? = null,
     @SerialName("content_type") val contentType: String? = null,
-    /** Custom data: a JSON object of at most 4096 bytes. Requires the feature data. */
+    /** Custom data: a JSON object of at most 4096 bytes. */
     val data: JsonObject? = null,
     /** Mentions all members (all) or the members who are connected (here). */
     val everyone: String? = null,
     /** The message to forward. Use it instead of text. Source identifies a message to forward. */
     val forward: MessageRef? = null,
-    /** Set to true to show a click in the conversation too, as an ordinary reply. Requires the feature inline_clicks. */
+    /** Set to true to show a click in the conversation too, as an ordinary reply. */
     val inline: Boolean? = null,
     /** Ignored, because sending marks nothing as read. A node of release 0.9.0 marks the conversation as read unless this is true. */
     @SerialName("keep_unread") val keepUnread: Boolean? = null,
     val mentions: List<String>? = null,
-    /** Set to true to stream the message. An edit without more finishes it. Requires the feature streaming. */
+    /** Set to true to stream the message. An edit without more finishes it. */
     val more: Boolean? = null,
     /** Makes the reply appear only in its thread. Requires target. */
     val only: String? = null,
-    /** Makes the message a poll. Requires the feature polls. */
+    /** Makes the message a poll. */
     val poll: NewPoll? = null,
     /** A URL in the text for which the server adds a link preview. */
     val preview: String? = null,
@@ -562,9 +562,9 @@ public data class ProblemArgs(
 @Serializable
 public data class PushSubscription(
     val kind: String,
-    /** For FCM: the Android notification channel, if its ID is not default. Requires the feature push_app_options. */
+    /** For FCM: the Android notification channel, if its ID is not default. */
     val channel: String? = null,
-    /** For FCM: if true, the device receives data messages, which the app displays. Requires the feature push_app_options. */
+    /** For FCM: if true, the device receives data messages, which the app displays. */
     @SerialName("data_only") val dataOnly: Boolean? = null,
     /** The endpoint URL of the Web Push subscription, or the URL of the webhook. */
     val endpoint: String? = null,
@@ -572,21 +572,21 @@ public data class PushSubscription(
     val key: String? = null,
     /** The encryption keys of the browser's Web Push subscription. */
     val keys: WebPushKeys? = null,
-    /** The language of notifications, as a BCP 47 tag such as de or pt-BR. The default is English. Requires the feature push_locale. */
+    /** The language of notifications, as a BCP 47 tag such as de or pt-BR. The default is English. */
     val locale: String? = null,
     /** For a webhook: if true, it receives notifications according to the user's preferences instead of all entries. */
     val notices: Boolean? = null,
     /** If true, the device also receives a notification with the field read when a message that it was notified of has been read. */
     val retract: Boolean? = null,
-    /** For APNs: whether the token is from the sandbox. The default is push.apns.sandbox. Requires the feature push_app_options. */
+    /** For APNs: whether the token is from the sandbox. The default is push.apns.sandbox. */
     val sandbox: Boolean? = null,
     /** The secret with which the server signs webhook requests. */
     val secret: String? = null,
-    /** If true, other users' shared subscriptions to the same token or endpoint are kept. Requires the feature push_shared. */
+    /** If true, other users' shared subscriptions to the same token or endpoint are kept. */
     val shared: Boolean? = null,
     /** The FCM or APNs device token of a mobile app. */
     val token: String? = null,
-    /** For APNs: the app's bundle ID. The default is push.apns.topic. Requires the feature push_app_options. */
+    /** For APNs: the app's bundle ID. The default is push.apns.topic. */
     val topic: String? = null,
 ) {
     override fun toString(): String = "PushSubscription(redacted)"
