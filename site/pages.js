@@ -21,7 +21,6 @@ import { aliases, files, isGenerated, markdownOf, sdkDirectory } from "./sources
  */
 
 const indexFile = "docs/README.md";
-const oldReleaseNotes = "docs/operations/older-releases.md";
 const external = /^([a-z][a-z0-9+.-]*:|\/\/)/i;
 
 /**
@@ -42,12 +41,11 @@ function sitePath(path) {
 }
 
 /**
- * Most people who search want a guide, so pages that repeat its words in passing count for less. Notes on old releases describe
- * behavior that has changed since, so they do not count at all.
+ * Most people who search want a guide, so pages that repeat its words in passing count for less.
  * @param {string} path
  */
 function searchWeight(path) {
-  if (!path.endsWith(".md") || [indexFile, oldReleaseNotes, `${sdkDirectory}/unexported.md`].includes(path)) return 0;
+  if (!path.endsWith(".md") || [indexFile, `${sdkDirectory}/unexported.md`].includes(path)) return 0;
   return isGenerated(path) || path.startsWith("docs/internals/") || path === "CHANGELOG.md" ? 0.3 : 1;
 }
 

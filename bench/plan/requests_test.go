@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// The constants are peer requests from the table in docs/internals/simulation.md. Its clusters have one Raft group per node, and each user has
+// The constants are peer requests that `make simulate-costs` has counted. Its clusters have one Raft group per node, and each user has
 // eight conversations, all of them active. The simulator's push includes sending the message, which the model counts separately.
 func TestRequestsAgreeWithTheSimulator(t *testing.T) {
 	const tolerance = 0.15

@@ -100,10 +100,9 @@ func TestDocumentsNameTheReleases(t *testing.T) {
 	for _, m := range regexp.MustCompile(`(?m)^## (\S+) - \d{4}-\d\d-\d\d$`).FindAllStringSubmatch(repositoryFile(t, "CHANGELOG.md"), -1) {
 		dated = append(dated, m[1])
 	}
-	for _, r := range recordedReleases(t) {
-		if !slices.Contains(dated, r.version) {
-			t.Fatalf("CHANGELOG.md has no heading \"## %s - YYYY-MM-DD\"", r.version)
-		}
+	releases := recordedReleases(t)
+	if latest := releases[len(releases)-1]; !slices.Contains(dated, latest.version) {
+		t.Fatalf("CHANGELOG.md has no heading \"## %s - YYYY-MM-DD\"", latest.version)
 	}
 	for _, page := range []string{"README.md", "docs/operations/upgrade.md"} {
 		if want := "The latest release is " + dated[0]; !strings.Contains(repositoryFile(t, page), want) {

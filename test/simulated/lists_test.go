@@ -56,7 +56,7 @@ func TestIncrementalListIgnoresUnchangedConversations(t *testing.T) {
 }
 
 // TestRowsOfDormantConversations counts the rows that lists read with 50 and with 500 dormant conversations, a fifth of them unread. The
-// rows depend on the number of Raft groups, not of nodes. docs/internals/simulation.md has the results.
+// rows depend on the number of Raft groups, not of nodes.
 func TestRowsOfDormantConversations(t *testing.T) {
 	t.Run("128 groups", func(t *testing.T) { countDormantRows(t, 128) })
 	t.Run("1024 groups", func(t *testing.T) {

@@ -10,8 +10,6 @@ import (
 	"testing"
 )
 
-const oldReleaseNotes = "operations/older-releases.html"
-
 // navigation is the result of reader.navigation.
 type navigation struct {
 	Parts []struct {
@@ -58,8 +56,8 @@ func TestMenu(t *testing.T) {
 			t.Fatalf("found no pages in %s: %v", directory, err)
 		}
 		for _, page := range pages {
-			if got, want := slices.Contains(listed, b.base+page), page != oldReleaseNotes; got != want {
-				t.Errorf("%s is in the menu: %v, want %v; edit docs/README.md", page, got, want)
+			if !slices.Contains(listed, b.base+page) {
+				t.Errorf("%s is not in the menu; edit docs/README.md", page)
 			}
 		}
 	}
@@ -73,7 +71,6 @@ func TestMenuShowsWhereThePageIs(t *testing.T) {
 		"operations/install.html":         {"Operate", "Set up a cluster"}, // Start lists it too
 		"reference/metrics.html":          {"Operate", "Reference"},
 		"reference/openapi/messages.html": {"Build", "API reference"},
-		oldReleaseNotes:                   {"Operate", "Set up a cluster"}, // the first group, for a page without an entry
 	} {
 		var got []string
 		shown := navigationOf(t, b, path)

@@ -108,7 +108,7 @@ func TestSearch(t *testing.T) {
 	}
 }
 
-// A newcomer searches with everyday words that many pages use in passing, and then for a term of an old release.
+// A newcomer searches with everyday words that many pages use in passing.
 func TestSearchRanksTheRightPageFirst(t *testing.T) {
 	b := open(t)
 	b.visit(t, "quickstart.html")
@@ -121,13 +121,6 @@ func TestSearchRanksTheRightPageFirst(t *testing.T) {
 		if slices.Index(got, b.base+want) != 0 {
 			t.Errorf("%q finds %v, want %s first", query, got, want)
 		}
-	}
-	const heading = "Renamed CLI commands"
-	if !strings.Contains(read(t, built(t), oldReleaseNotes), heading) {
-		t.Fatalf("%s no longer has the heading %q: search for another", oldReleaseNotes, heading)
-	}
-	if got := evaluate[[]string](t, b, fmt.Sprintf("reader.search(%q)", heading)); slices.Contains(got, b.base+oldReleaseNotes) {
-		t.Errorf("%q finds the notes on old releases", heading)
 	}
 }
 
