@@ -2,16 +2,15 @@ package api
 
 import (
 	"bytes"
-	"context"
 	"net/http"
 	"strconv"
 	"time"
 
 	"github.com/labstack/echo/v4"
 
-	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/wake"
+	"github.com/chatnode/chatnode/service/subscription"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -23,33 +22,18 @@ const (
 	eventsRestart = 2 * time.Second  // the default reconnection delay for clients
 )
 
-// Subscription delivers the entries of one conversation as frames of the WebSocket API. Package session implements it.
-type Subscription interface {
-	// NextText returns the next frame. If there is none, it returns "", and reports whether the subscription has ended.
-	NextText() (text string, ended bool)
-	// Tick ends the subscription if its token has expired or its client has stopped reading.
-	Tick(now time.Time)
-	// End queues a bye frame after the pending output.
-	End(code chat.Code, msg string, retryAfter time.Duration, now time.Time)
-	Close()
-}
-
-// Listen opens a [Subscription]. The callback `wake` signals that it has a frame, and must not block.
-type Listen func(ctx context.Context, wake func(), who auth.Principal, subscribe *wire.SubscribeRequest) Subscription
-
 // stream writes server-sent events to an HTTP response.
 type stream struct {
 	out   *http.ResponseController
 	w     http.ResponseWriter
-	ready wake.Signal // notified when the session has output
+	ready wake.Signal // notified when the subscription has an event
 	buf   bytes.Buffer
 }
 
-// events streams the entries of a conversation. It runs a session with one subscription, so ordering, catch-up and the removal
-// of a member work as they do over WebSocket.
+// events streams the entries of a conversation. Ordering, catch-up and the removal of a member work as they do over WebSocket.
 func (s *Server) events(c *call) error {
 	q := &c.query
-	subscribe := &wire.SubscribeRequest{Header: wire.Header{Ref: 1, Conv: c.conv}, Live: q.flag("live")}
+	subscribe := &wire.SubscribeRequest{Header: wire.Header{Conv: c.conv}, Live: q.flag("live")}
 	if q.Has("after") {
 		subscribe.From = q.seq("after", 0) + 1
 	}
@@ -64,15 +48,15 @@ func (s *Server) events(c *call) error {
 	return c.waiting("long polls and event streams", func() error {
 		t := &stream{w: c.Response(), out: http.NewResponseController(c.Response()), ready: wake.New()}
 		_ = t.out.SetReadDeadline(time.Time{}) // the read deadline would cancel the request
-		on := s.deps.Listen(c.ctx(), t.ready.Notify, c.who, subscribe)
-		defer on.Close()
+		on := s.deps.Subscriptions.Listen(c.who, subscribe, t.ready.Notify)
+		defer on.Close(false)
 		return s.stream(c, t, on)
 	})
 }
 
-// stream writes the session's output until the session ends or the client disconnects. It returns an error if the subscription
+// stream writes the subscription's events until it ends or the client disconnects. It returns an error if the subscription
 // is rejected.
-func (s *Server) stream(c *call, t *stream, on Subscription) error {
+func (s *Server) stream(c *call, t *stream, on *subscription.Stream) error {
 	ticker := time.NewTicker(time.Second)
 	defer ticker.Stop()
 	written, draining := time.Now(), s.draining()
@@ -92,7 +76,7 @@ func (s *Server) stream(c *call, t *stream, on Subscription) error {
 		case <-c.ctx().Done():
 			return nil
 		}
-		ended, err := t.fill(on, c.Response().Committed)
+		ended, err := t.fill(on)
 		if err != nil {
 			return err
 		}
@@ -111,27 +95,17 @@ func (s *Server) stream(c *call, t *stream, on Subscription) error {
 	}
 }
 
-// fill moves the session's pending frames into the buffer as events.
-func (t *stream) fill(on Subscription, begun bool) (ended bool, err error) {
+// fill moves the subscription's pending events into the buffer.
+func (t *stream) fill(on *subscription.Stream) (ended bool, err error) {
 	for t.buf.Len() < wire.FrameBytesMax {
-		text, over := on.NextText()
-		if text == "" {
-			return over, nil
+		e, ok := on.Next()
+		if !ok {
+			return false, nil
 		}
-		d := wire.NewDecoder(text)
-		for d.Next() {
-			var r wire.Reply
-			if err := d.Reply(&r); err != nil {
-				return true, chat.E("events", chat.Internal, "", err)
-			}
-			if r.Type == wire.Error && !begun {
-				return true, &chat.Error{Code: r.Code, Reason: r.Reason, Args: r.Args, Msg: r.Message, RetryAfter: time.Duration(r.RetryAfterMS) * time.Millisecond}
-			}
-			begun = true
-			t.add(&r)
-			ended = ended || r.Type == wire.Unsubscribed
+		if e.Type == wire.Error { // always the first event
+			return true, e.Err
 		}
-		if ended {
+		if t.add(&e); e.Err != nil {
 			return true, nil
 		}
 	}
@@ -140,29 +114,23 @@ func (t *stream) fill(on Subscription, begun bool) (ended bool, err error) {
 }
 
 // add appends one event to the buffer. The event's ID is the position from which a reconnecting client resumes.
-func (t *stream) add(r *wire.Reply) {
-	id := chat.Seq(0)
-	retry := time.Duration(0)
-	switch r.Type {
+func (t *stream) add(e *subscription.Event) {
+	id, retry, cluster := e.To, time.Duration(0), ""
+	switch e.Type {
 	case wire.Subscribed:
-		id, retry, r.Cluster = r.From-1, eventsRestart, t.w.Header().Get(headerCluster) // EventSource does not expose response headers
-	case wire.Entries:
-		id = r.Entries[len(r.Entries)-1].Seq
-	case wire.Skip:
-		id = r.To
+		id, retry, cluster = e.From-1, eventsRestart, t.w.Header().Get(headerCluster) // EventSource does not expose response headers
 	case wire.Bye:
-		retry = time.Duration(r.RetryAfterMS) * time.Millisecond
+		_, _, retry = wire.Explain(e.Err)
 	}
 	b := t.buf.AvailableBuffer()
-	if retry > 0 {
+	if retry >= time.Millisecond {
 		b = appendRetry(b, retry)
 	}
-	if id > 0 || r.Type == wire.Subscribed {
+	if id > 0 || e.Type == wire.Subscribed {
 		b = append(strconv.AppendUint(append(b, "id: "...), uint64(id), 10), '\n')
 	}
-	b = append(append(append(b, "event: "...), r.Type.String()...), "\ndata: "...)
-	r.Ref = 0
-	t.buf.Write(append(wire.AppendBody(b, r), "\n\n"...))
+	b = append(append(append(b, "event: "...), e.Type.String()...), "\ndata: "...)
+	t.buf.Write(append(e.AppendBody(b, cluster), "\n\n"...))
 }
 
 func setEventHeaders(h http.Header) {

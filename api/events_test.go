@@ -17,10 +17,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/internal/origin"
 	"github.com/chatnode/chatnode/internal/testkit/conform"
-	"github.com/chatnode/chatnode/service/liveview"
-	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
-	"github.com/chatnode/chatnode/wire"
 )
 
 // eventsNode is a server over a cluster in memory, whose tokens are names.
@@ -28,17 +25,11 @@ func eventsNode(t *testing.T) (*sessiontest.Cluster, *Server, string) {
 	t.Helper()
 	c := sessiontest.New(t)
 	deps := c.Deps()
-	listener := session.NewListener(deps)
 	s, err := New(DefaultConfig(), Deps{
 		Backend: c, Marks: deps.Marks, Follow: deps.Follow, Sender: deps.Sender,
-		Tails: func(id chat.ConvID, moved func()) Tail { return c.Tails(id, false, moved) },
-		Listen: func(ctx context.Context, wake func(), who auth.Principal, subscribe *wire.SubscribeRequest) Subscription {
-			return listener.Listen(ctx, wake, who, subscribe)
-		},
-		Attend: func(ctx context.Context, wake func(), who auth.Principal, subscribe *wire.SubscribeRequest) liveview.Session {
-			return listener.Attend(ctx, wake, who, subscribe)
-		},
-		Verifier: auth.NewVerifier(names{}, time.Now, nil), Now: time.Now,
+		Tails:         func(id chat.ConvID, moved func()) Tail { return c.Tails(id, false, moved) },
+		Subscriptions: deps.Subscriptions,
+		Verifier:      auth.NewVerifier(names{}, time.Now, nil), Now: time.Now,
 		Origins: origin.NewGuard(origin.Rules{}, false, deps.Logger), Logger: slog.New(slog.DiscardHandler),
 	})
 	if err != nil {

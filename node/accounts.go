@@ -15,13 +15,13 @@ import (
 	"github.com/chatnode/chatnode/service/account/usersearch"
 	"github.com/chatnode/chatnode/service/channels"
 	"github.com/chatnode/chatnode/service/erasure"
-	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/service/subscription"
 	"github.com/chatnode/chatnode/service/writes"
 	"github.com/chatnode/chatnode/shard"
 )
 
 // startAccounts starts the account service, which signs users in and closes the connections of revoked sessions.
-func (n *base) startAccounts(sockets *session.Registry) {
+func (n *base) startAccounts(sockets *subscription.Registry) {
 	findable, _ := usersearch.ParseReach(cmp.Or(n.cfg.Auth.Findable, usersearch.Shared.String())) // already validated
 	n.accounts = account.New(account.Deps{
 		Clock: n.clock, BearerIssuers: n.cfg.Auth.bearerPrefixes(), WithdrawDefaults: n.onboarding().Withdraw, SSOName: n.cfg.Auth.ssoName,

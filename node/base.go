@@ -33,7 +33,7 @@ import (
 	"github.com/chatnode/chatnode/service/fanout"
 	"github.com/chatnode/chatnode/service/presence"
 	"github.com/chatnode/chatnode/service/push/provider"
-	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/service/subscription"
 	"github.com/chatnode/chatnode/service/writes"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
@@ -83,7 +83,7 @@ type base struct {
 	typing   func(conv chat.ConvID, user chat.UserID) // forwards a typing indicator to the conversation's leader
 	hub      *fanout.Hub
 	clients  *clientServer
-	sessions *session.Registry
+	sessions *subscription.Registry
 	sender   *writes.Sender
 	calls    *calls.Service
 	routes   []api.Route // client port routes specific to a node or a front-end

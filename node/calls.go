@@ -1,16 +1,13 @@
 package node
 
 import (
-	"context"
 	"net/http"
 
 	"github.com/chatnode/chatnode/api"
-	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/service/authz"
 	"github.com/chatnode/chatnode/service/calls"
 	"github.com/chatnode/chatnode/service/session"
-	"github.com/chatnode/chatnode/wire"
 )
 
 // Calls configures voice and video calls.
@@ -19,13 +16,9 @@ type Calls = calls.Config
 // startCalls starts the service behind the routes of calls. Call it before the client port starts: the service then stops after the
 // clients have moved to other servers, which take over their calls.
 func (n *base) startCalls(deps *session.Deps) (err error) {
-	listener := session.NewListener(deps)
 	n.calls, err = calls.New(n.cfg.Calls, calls.Deps{
 		Backend: deps.Backend, Sender: deps.Sender, Self: rows.CallHost{Node: string(n.self), URL: n.addrs.ClientURL()},
-		Network: n.how.Machine.Network, Logger: n.log, Secret: n.secrets.Signer, Verify: n.verifier.Verify,
-		Listen: func(ctx context.Context, wake func(), who auth.Principal, subscribe *wire.SubscribeRequest) calls.Session {
-			return listener.Listen(ctx, wake, who, subscribe)
-		},
+		Network: n.how.Machine.Network, Logger: n.log, Secret: n.secrets.Signer, Verify: n.verifier.Verify, Subscriptions: deps.Subscriptions,
 	})
 	if err != nil {
 		return err

@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/api"
-	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/connlimit"
 	"github.com/chatnode/chatnode/internal/obs"
@@ -24,13 +23,12 @@ import (
 	"github.com/chatnode/chatnode/service/authz"
 	"github.com/chatnode/chatnode/service/calls"
 	"github.com/chatnode/chatnode/service/fanout"
-	"github.com/chatnode/chatnode/service/liveview"
 	"github.com/chatnode/chatnode/service/queries"
 	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/service/subscription"
 	"github.com/chatnode/chatnode/service/usergroup"
 	"github.com/chatnode/chatnode/service/writes"
 	"github.com/chatnode/chatnode/web"
-	"github.com/chatnode/chatnode/wire"
 	"github.com/chatnode/chatnode/wire/imports"
 	"github.com/chatnode/chatnode/ws"
 )
@@ -72,14 +70,14 @@ func (n *base) startClientServer(ctx context.Context, client net.Listener, feeds
 	if err != nil {
 		return err
 	}
-	marks, accesses, sharing := writes.NewMarks(b), session.NewAccesses(b), queries.NewSharing(b)
+	marks, accesses, sharing := writes.NewMarks(b), subscription.NewAccesses(b, n.log), queries.NewSharing(b)
 	marks.Presence = n.present
 	n.onStop("accesses", func() { accesses.Close(); sharing.Close() })
 	previews, err := n.startPreviews(base)
 	if err != nil {
 		return err
 	}
-	n.sessions = session.NewRegistry()
+	n.sessions = subscription.NewRegistry()
 	n.startAccounts(n.sessions)
 	sender := writes.NewSender(writes.SenderDeps{
 		Backend: b, Files: n.uploads.service, Previews: previews, Privacy: n.cfg.Private.rules(),
@@ -96,9 +94,14 @@ func (n *base) startClientServer(ctx context.Context, client net.Listener, feeds
 	deps := &session.Deps{
 		Clock: n.clock, Email: n.mailer != nil, EmailNotices: n.sendsEmailNotices(), Calls: n.cfg.Calls.Enabled(), GuestWrites: limits.guestWrites,
 		Backend: b, Marks: marks, Follow: n.follows.OpenList, Presence: n.present, Typing: n.typing, Verify: n.verifySocket,
-		Registry: n.sessions, Writes: limits.writes, Accesses: accesses, Sharing: sharing, Node: string(n.self), Logger: n.log,
+		Registry: session.NewRegistry(), Writes: limits.writes, Sharing: sharing, Node: string(n.self), Logger: n.log,
 		Sender: sender, Meter: n.metrics.Requests("ws"), Tracer: n.tracer, CPU: n.cpu, Shedder: queries.NewShedder(n.cpu, b),
-		Tails: func(id chat.ConvID, live bool, moved func()) session.Tail { return n.hub.OpenAndRead(id, live, moved) },
+		Subscriptions: &subscription.Service{
+			Backend: b, Accesses: accesses, Registry: n.sessions, Presence: n.present, Logger: n.log, Clock: n.clock,
+			Tails: func(id chat.ConvID, live bool, moved func()) subscription.Tail {
+				return n.hub.OpenAndRead(id, live, moved)
+			},
+		},
 	}
 	n.sender = sender
 	n.startSSO()
@@ -223,7 +226,6 @@ func (n *base) handler(
 		routes = append(routes, api.Route{Methods: api.ReadMethods(), Path: path, Rule: authz.Anyone, Handler: site})
 	}
 	routes = append(routes, n.scimRoute())
-	listener := session.NewListener(deps)
 	cfg := api.DefaultConfig()
 	cfg.LiveViewsMax = n.socketsMax()
 	return api.New(cfg, api.Deps{
@@ -234,13 +236,9 @@ func (n *base) handler(
 		PushKey: n.pushKey, Admit: port.Admit, Places: port.Stats().Max, Writes: deps.Writes, BadTokens: limits.badTokens,
 		EmailNotices: n.sendsEmailNotices(), GuestWrites: deps.GuestWrites,
 		Files: n.filesAPI(), Meter: n.metrics.Requests("http"), SSO: n.sso, CutOff: func() bool { return n.health.Own().CutOff },
-		Tails: func(id chat.ConvID, moved func()) api.Tail { return deps.Tails(id, false, moved) },
-		Listen: func(ctx context.Context, wake func(), who auth.Principal, subscribe *wire.SubscribeRequest) api.Subscription {
-			return listener.Listen(ctx, wake, who, subscribe)
-		},
-		Attend: func(ctx context.Context, wake func(), who auth.Principal, subscribe *wire.SubscribeRequest) liveview.Session {
-			return listener.Attend(ctx, wake, who, subscribe)
-		},
+		Tails: func(id chat.ConvID, moved func()) api.Tail { return n.hub.OpenAndRead(id, false, moved) },
+
+		Subscriptions: deps.Subscriptions,
 	})
 }
 

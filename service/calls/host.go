@@ -123,17 +123,17 @@ func (h *host) connect(ctx context.Context, who *auth.Principal, call *rows.Acti
 		}
 	}()
 	c := &connection{user: who.User, seatID: call.Seats[seat].ID}
-	if c.access, err = openAccess(ctx, &h.deps, who, call.Conv); err != nil {
+	if c.access, err = h.deps.Subscriptions.WatchAccess(ctx, *who, call.Conv); err != nil {
 		return Answer{}, err
 	}
 	key := hosting{call.Conv, call.ID, call.Epoch}
 	if c.peer, err = process.Connect(ctx, key.name(), seat, string(sdp)); err != nil {
-		c.access.session.Close()
+		c.access.Close()
 		return Answer{}, h.errMedia(err)
 	}
 	if !h.add(key, c) {
 		c.peer.Close()
-		c.access.session.Close()
+		c.access.Close()
 		return Answer{}, errRetired()
 	}
 	return Answer{SDP: c.peer.Answer, Epoch: call.Epoch}, nil

@@ -17,9 +17,9 @@ import (
 	"github.com/chatnode/chatnode/internal/obs"
 	"github.com/chatnode/chatnode/internal/ratelimit"
 	"github.com/chatnode/chatnode/service/calls/media"
+	"github.com/chatnode/chatnode/service/subscription"
 	"github.com/chatnode/chatnode/service/writes"
 	"github.com/chatnode/chatnode/shard/router"
-	"github.com/chatnode/chatnode/wire"
 )
 
 // requestWait limits the work for one request of a client, and is longer than an election.
@@ -33,12 +33,12 @@ type Deps struct {
 	Network network.Network // for forwarded offers
 	Logger  *slog.Logger
 
+	Subscriptions *subscription.Service // follows the access of each participant (C2)
+
 	// Secret returns the current auth secret, which protects forwarded offers.
 	Secret func() *auth.HS256
 	// Verify authenticates the token in a forwarded offer.
 	Verify func(token string) (auth.Principal, error)
-	// Listen starts a session with one subscription. The callback `wake` signals that it has a frame.
-	Listen func(ctx context.Context, wake func(), who auth.Principal, subscribe *wire.SubscribeRequest) Session
 }
 
 // Service executes the requests that concern calls. It is safe for concurrent use.

@@ -34,6 +34,7 @@ type topic struct {
 	access  chat.Seq // the latest entry that may have revoked the access of a user who is not in `removed`
 	edit    chat.Seq // the latest known edit of a message; 0 if there is none
 	known   bool     // base and last are valid
+	typed   bool     // some watcher has called [Watch.KeepEntries]
 	heard   int64    // the time since which no entry has been missed, from mono.Now
 
 	removed map[chat.UserID]chat.Seq // for each recently removed or banned user, the latest such entry
@@ -69,6 +70,7 @@ type tailEntry struct {
 	closes  bool          // the entry may change what users can read (see ChangesAccess), so sessions must read from storage
 	edits   chat.Seq      // for an edit, the edited message; otherwise 0
 	bare    []byte        // for an edit, the entry without its body, for users who may not see the edited message
+	typed   *typedEntry   // nil unless the topic keeps entries as values
 }
 
 // deliver adds an entry that the conversation's leader has streamed to this node. The result `missing` is true if earlier entries have not
@@ -136,6 +138,9 @@ func (t *topic) push(e *chat.Entry) {
 	}
 	json := wire.AppendEntry(make([]byte, 0, 320+len(e.Body.Text)+len(e.Body.Text)/8), e)
 	entry := tailEntry{seq: e.Seq, json: json}
+	if t.typed {
+		entry.typed = newTypedEntry(t.conv, e)
+	}
 	if e.Type == chat.MemberRemoved {
 		entry.removed = e.Body.Changes
 	}

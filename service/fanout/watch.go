@@ -16,6 +16,7 @@ type Watch struct {
 	moved  func()
 	typing func(user chat.UserID) // guarded by the topic's lock
 	reader visibility             // guarded by the topic's lock
+	typed  bool                   // see [Watch.KeepEntries]; guarded by the topic's lock
 	opened chat.Seq               // the latest entry when the subscription began; guarded by the topic's lock
 }
 
@@ -31,7 +32,7 @@ func (v visibility) lacksTarget(e *tailEntry) bool {
 }
 
 // SetVisible records the entries that the user may see. Edits of other messages are then delivered without their bodies. If currentOnly is
-// set, the intervals may be incomplete, so [Watch.Append] requires a read from storage for such an edit.
+// set, the intervals may be incomplete, so [Watch.Next] requires a read from storage for such an edit.
 func (w *Watch) SetVisible(intervals []rows.Interval, currentOnly bool) {
 	w.t.mu.Lock()
 	defer w.t.mu.Unlock()
@@ -60,13 +61,12 @@ func (w *Watch) Watchers() (n int) {
 func (w *Watch) HeadFor(after, since chat.Seq, user chat.UserID) chat.Seq {
 	t := w.t
 	t.mu.Lock()
+	defer t.mu.Unlock()
 	told, at := w.a.told, max(after, since)
 	if t.keepsAccess(user, at) || at < t.base || at >= told { // the common case: no removal to look for
-		t.mu.Unlock()
 		return told
 	}
 	run := t.tail[at-t.base : told-t.base]
-	t.mu.Unlock()
 	for i := range run {
 		if removes(run[i].removed, user) {
 			return at + chat.Seq(i) + 1
@@ -75,49 +75,45 @@ func (w *Watch) HeadFor(after, since chat.Seq, user chat.UserID) chat.Seq {
 	return told
 }
 
-// Append appends the entries with sequence numbers greater than `after` to dst, as comma-separated JSON, up to about bytesMax bytes. It
-// stops after an entry that removes the user, if that entry is later than the sequence number `since`. The result `ok` is false if the next
-// entry must be read from storage instead.
-func (w *Watch) Append(dst []byte, after, since chat.Seq, user chat.UserID, bytesMax int) (out []byte, last chat.Seq, removed, ok bool) {
-	t := w.t
-	t.mu.Lock()
-	if !t.known || after >= w.a.told {
-		t.mu.Unlock()
-		return dst, after, false, true
-	}
-	if w.evicted(after) {
-		t.mu.Unlock()
-		return dst, after, false, false
-	}
-	// Entries are immutable, so only taking the slice needs the lock.
-	run, reader := w.pending(after), w.reader
-	t.served(w.a)
-	t.mu.Unlock()
-	last = after
-	for i := range run {
-		if run[i].seq != last+1 { // a skip comes first
+// Next returns the entries with sequence numbers greater than `after`, up to about bytesMax bytes of JSON. It stops after an entry that
+// removes the user, if that entry is later than the sequence number `since`. The result `ok` is false if the next entry must be read from
+// storage instead.
+func (w *Watch) Next(after, since chat.Seq, user chat.UserID, bytesMax int) (run Run, removed, ok bool) {
+	run, typed, ok := w.fetch(after)
+	n, size := 0, 0
+	for ; n < len(run.entries) && !removed; n++ {
+		e := &run.entries[n]
+		if e.seq != after+chat.Seq(n)+1 { // a skip comes first
 			break
 		}
-		json, hidden := run[i].json, reader.lacksTarget(&run[i])
-		if run[i].closes && last >= since || hidden && reader.currentOnly {
-			return dst, last, false, i > 0
+		hidden := run.reader.lacksTarget(e)
+		unusable := hidden && run.reader.currentOnly || typed && e.typed == nil
+		if e.closes && e.seq > since || unusable {
+			ok = n > 0
+			break
 		}
-		if hidden {
-			json = run[i].bare
+		if size += len(run.json(e)) + 1; n > 0 && size > bytesMax {
+			break
 		}
-		if i > 0 {
-			if len(dst)+len(json) > bytesMax {
-				break
-			}
-			dst = append(dst, ',')
-		}
-		dst = append(dst, json...)
-		last++
-		if last > since && removes(run[i].removed, user) {
-			return dst, last, true, true
-		}
+		removed = e.seq > since && removes(e.removed, user)
 	}
-	return dst, last, false, true
+	run.entries = run.entries[:n]
+	return run, removed, ok
+}
+
+// fetch returns all pending entries, unless they have been evicted. Entries are immutable, so only taking the slice needs the lock.
+func (w *Watch) fetch(after chat.Seq) (run Run, typed, ok bool) {
+	t := w.t
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if !t.known || after >= w.a.told {
+		return Run{}, false, true
+	}
+	if w.evicted(after) {
+		return Run{}, false, false
+	}
+	t.served(w.a)
+	return Run{w.pending(after), w.reader}, w.typed, true
 }
 
 // Skip is for a subscriber that needs only the latest entries. Given that the subscriber has received the entries up to the sequence number

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/auth"
-	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/service/convlist"
+	"github.com/chatnode/chatnode/service/subscription"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -27,7 +27,7 @@ type list struct {
 	who     auth.Principal
 	cursors cursors
 	wake    func()
-	session Session
+	stream  *subscription.Stream
 	live    *convlist.Live
 	cancel  context.CancelFunc // cancels the reads of live
 
@@ -46,7 +46,7 @@ func (s *Service) OpenList(ctx context.Context, req Request) (View, Event, error
 	l.names = s.namesFor(&l.who)
 	var life context.Context
 	life, l.cancel = context.WithCancel(context.Background())
-	l.session = s.deps.Attend(life, req.Wake, req.Who, nil)
+	l.stream = s.deps.Subscriptions.Attend(req.Who, "", false, req.Wake)
 	l.live = convlist.NewLive(life, convlist.LiveDeps{
 		Backend: s.deps.Backend, Follow: s.deps.Follow, Client: l, Who: &l.who, ReadWait: readWait, CPU: s.deps.CPU,
 	})
@@ -156,7 +156,7 @@ func (l *list) Push(update wire.Feed) { l.update = &update }
 
 // Next implements [View].
 func (l *list) Next(ctx context.Context) (e Event, ended bool) {
-	if text, ended := l.session.NextText(); text != "" || ended { // its only frame is bye
+	if _, ended := l.stream.Next(); ended { // its only event is its end
 		return Event{}, true
 	}
 	if read := l.read.Swap(nil); read != nil {
@@ -187,8 +187,7 @@ func (l *list) Next(ctx context.Context) (e Event, ended bool) {
 
 // Tick implements [View].
 func (l *list) Tick(now time.Time) {
-	l.session.Heard(mono.Of(now))
-	l.session.Tick(now)
+	l.stream.Tick(now)
 	l.ticked = true
 }
 
@@ -196,5 +195,5 @@ func (l *list) Tick(now time.Time) {
 func (l *list) Close(left bool) {
 	l.cancel()
 	l.live.Close()
-	closeSession(l.session, left)
+	l.stream.Close(left)
 }

@@ -12,9 +12,7 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
-	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
-	"github.com/chatnode/chatnode/wire"
 )
 
 // opener opens one kind of view for bob.
@@ -44,13 +42,7 @@ func forEachView(t *testing.T, test func(*testing.T, *directory, opener)) {
 				c.Do(t, fsm.RaiseLevel{To: fsm.LevelMax})
 				c.Room(t, "r", "bob")
 				c.Say(t, "r", 1, "hello")
-				listener := session.NewListener(c.Deps())
-				s := New(Deps{
-					Backend: c, Follow: c.Follows.OpenList, People: d.people,
-					Attend: func(ctx context.Context, wake func(), who auth.Principal, subscribe *wire.SubscribeRequest) Session {
-						return listener.Attend(ctx, wake, who, subscribe)
-					},
-				})
+				s := New(Deps{Backend: c, Follow: c.Follows.OpenList, People: d.people, Subscriptions: c.Deps().Subscriptions})
 				test(t, d, func(cursor string) (v View, e Event) {
 					var err error
 					req := Request{Who: auth.Principal{User: "bob", Expires: time.Now().Add(2 * copyLife)}, Cursor: cursor, Wake: func() {}}

@@ -4,30 +4,47 @@ import (
 	"context"
 	"maps"
 	"strings"
-	"time"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/service/fanout"
 	"github.com/chatnode/chatnode/service/queries"
-	"github.com/chatnode/chatnode/wire"
+	"github.com/chatnode/chatnode/service/subscription"
 )
 
-// news is the meaning of one frame of a session. Viewers share it, so it is immutable.
+// news is the meaning of some consecutive entries. Viewers share it, so it is immutable.
 type news struct {
-	text string
+	entries []*chat.Entry
+	bytes   int // the approximate size of the entries
 
-	start    chat.Seq // in the first frame, the entry after which the subscription begins
-	head     chat.Seq // the latest entry that the frame covers; 0 if it has none
+	head     chat.Seq // the last entry
 	arrivals []arrival
 	changes  []entryChange
-	resets   bool // the frame changes what the viewer may see, or when messages expire
+	resets   bool // an entry changes what the viewer may see, or when messages expire
 
 	people   profiles // of the users whom the arrivals name
-	receipts [][]byte
 	departed []string // the keys of the removed members' receipts
-	typists  []chat.UserID
+}
 
-	err error // the viewer has lost access, or the session has failed or closed
+// entryBytes is the approximate size of an entry without its content.
+const entryBytes = 256
+
+// isOf reports whether the news has the same entries as an event. The content of an entry may have been deleted or replaced in the meantime,
+// or be hidden from one of the viewers.
+func (n *news) isOf(from *subscription.Event) bool {
+	if n.head != from.To || len(n.entries) != from.Len() {
+		return false
+	}
+	for i, a := range n.entries {
+		if b := from.Entry(i); a != b && !sameEntry(a, b) {
+			return false
+		}
+	}
+	return true
+}
+
+func sameEntry(a, b *chat.Entry) bool {
+	sameContent := a.Body.Text == b.Body.Text && a.Body.Title == b.Body.Title && a.Body.ContentType == b.Body.ContentType
+	return a.Seq == b.Seq && a.BodyHash == b.BodyHash && sameContent
 }
 
 // arrival is a new message or system message.
@@ -44,39 +61,13 @@ type entryChange struct {
 	deletes     bool
 }
 
-func (s *Service) decode(ctx context.Context, key roomKey, text string) (*news, error) {
-	n := &news{text: text, people: make(profiles)}
-	for d := wire.NewDecoder(text); d.Next(); {
-		var r wire.Reply
-		if err := d.Reply(&r); err != nil {
-			return nil, chat.E("live", chat.Internal, "", err)
-		}
-		switch r.Type {
-		case wire.Subscribed:
-			n.start, n.head = r.Head, r.Head
-		case wire.Entries:
-			s.addEntries(ctx, n, key, r.Entries)
-		case wire.MarksType:
-			for _, m := range r.Marks {
-				n.receipts = append(n.receipts, renderReceipt(m))
-			}
-		case wire.Typing:
-			n.typists = append(n.typists, r.User)
-		case wire.Unsubscribed:
-			n.err = errRemoved()
-		case wire.Error, wire.Bye:
-			n.err = &chat.Error{Code: r.Code, Reason: r.Reason, Args: r.Args, Msg: r.Message, RetryAfter: time.Duration(r.RetryAfterMS) * time.Millisecond}
-		}
-	}
-	return n, nil
-}
-
-func (s *Service) addEntries(ctx context.Context, n *news, key roomKey, entries []chat.Entry) {
+func (s *Service) interpret(ctx context.Context, key roomKey, entries []*chat.Entry) *news {
+	n := &news{entries: entries, people: make(profiles)}
 	var shown []*chat.Entry
 	var users []chat.UserID
-	for i := range entries {
-		e := &entries[i]
-		e.Conv, n.head = key.conv, e.Seq
+	for _, e := range entries {
+		n.head = e.Seq
+		n.bytes += entryBytes + len(e.Body.Text) + len(e.Body.Title)
 		n.changes = appendChanges(n.changes, e)
 		n.departed = appendDeparted(n.departed, e)
 		n.resets = n.resets || needsReset(e)
@@ -98,11 +89,12 @@ func (s *Service) addEntries(ctx context.Context, n *news, key roomKey, entries 
 		}
 		n.arrivals = append(n.arrivals, arrival{e.Sender, e.Thread(), e.ThreadOnly, p.render(nil, key.retentionMS)})
 	}
+	return n
 }
 
 // appendChanges appends the messages that have to be read because of an entry.
 func appendChanges(list []entryChange, e *chat.Entry) []entryChange {
-	if e.Erased() { // a frame does not tell whether it was a message
+	if e.Erased() {
 		list = append(list, entryChange{message: e.Seq, by: e.Seq})
 	}
 	switch {

@@ -8,9 +8,13 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/internal/wake"
+	"github.com/chatnode/chatnode/service/subscription"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
 )
+
+// openingEventsMax limits how many of a stream's events go into the first event of a view.
+const openingEventsMax = 4
 
 // OpenTimeline opens the view of a timeline or thread, and returns its first event. The context limits only this call. If a client with a
 // cursor has lost access, the view is nil, and the event tells the client to discard its copy.
@@ -44,19 +48,12 @@ func (t *timeline) open(ctx context.Context, cursor string, e *Event) error {
 	ctx, cancel := context.WithTimeout(ctx, readWait)
 	defer cancel()
 	// The subscription comes first, so that the reads cover everything before its first entry.
-	frame, err := t.subscribe(ctx)
+	opening, err := t.subscribe(ctx)
 	if err != nil {
 		return err
 	}
 	if err := t.enterRoom(ctx); err != nil {
 		return err
-	}
-	opening, err := t.room.newsOf([]byte(frame))
-	if err != nil {
-		return err
-	}
-	if opening.err != nil {
-		return opening.err
 	}
 	if t.Thread != 0 {
 		thread, err := router.Ask(ctx, t.s.deps.Backend, reads.ThreadQuery{Conv: t.Conv, User: t.reader(), Seq: t.Thread})
@@ -65,7 +62,7 @@ func (t *timeline) open(ctx context.Context, cursor string, e *Event) error {
 		}
 		t.root = thread.Root
 	}
-	resumed, err := t.resume(ctx, cursor, opening.start, e)
+	resumed, err := t.resume(ctx, cursor, t.position, e)
 	if err == nil && !resumed {
 		err = t.reset(ctx, e)
 	}
@@ -74,28 +71,34 @@ func (t *timeline) open(ctx context.Context, cursor string, e *Event) error {
 	}
 	t.typing.changed = t.Thread == 0 // a resuming client may still show someone who has stopped typing
 	t.typing.report(e)
-	return t.take(opening, e) // the reads above have seen its entries, so it needs no further reset
+	for i := range opening { // the reads above have seen their entries, so they need no further reset
+		if _, err := t.take(&opening[i], e); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
-// subscribe starts the session, and returns its first frame.
-func (t *timeline) subscribe(ctx context.Context) (string, error) {
+// subscribe starts the stream, sets the position to where it begins, and returns the events that it has at once, such as read receipts.
+func (t *timeline) subscribe(ctx context.Context) (opening []subscription.Event, err error) {
 	answered := wake.New()
-	notify := func() {
+	t.stream = t.s.deps.Subscriptions.Attend(t.who, t.Conv, t.Thread == 0, func() {
 		answered.Notify()
 		t.wake()
+	})
+	subscribed, err := t.stream.Await(ctx, answered)
+	if err != nil {
+		return nil, err
 	}
-	req := &wire.SubscribeRequest{Header: wire.Header{Ref: 1, Conv: t.Conv}, Receipts: t.Thread == 0}
-	t.session = t.s.deps.Attend(context.Background(), notify, t.who, req)
-	for {
-		if frame, _ := t.session.NextText(); frame != "" {
-			return frame, nil
+	t.position = subscribed.Head
+	for len(opening) < openingEventsMax {
+		next, ok := t.stream.Next()
+		if !ok {
+			break
 		}
-		select {
-		case <-answered:
-		case <-ctx.Done():
-			return "", chat.E("live", chat.Timeout, "the request timed out; try again", ctx.Err())
-		}
+		opening = append(opening, next)
 	}
+	return opening, nil
 }
 
 // enterRoom moves the viewer to the room with the conversation's current retention period.
@@ -123,7 +126,7 @@ func (t *timeline) restart(ctx context.Context, e *Event) error {
 	return t.addReceipts(ctx, e)
 }
 
-// addReceipts adds the read receipts, which the session sends only when they change.
+// addReceipts adds the read receipts, which the stream sends only when they change.
 func (t *timeline) addReceipts(ctx context.Context, e *Event) error {
 	if t.Thread != 0 {
 		return nil
@@ -165,7 +168,7 @@ func (t *timeline) reset(ctx context.Context, e *Event) (err error) {
 
 func (t *timeline) setAccess(p *reads.Page) error {
 	if !p.Grows() {
-		return errRemoved()
+		return subscription.ErrRemoved
 	}
 	t.access = rows.Access{Intervals: p.Visible}
 	return nil

@@ -15,7 +15,7 @@ const staleMax = 200
 // staleMessage is a message whose latest changes the client lacks.
 type staleMessage struct {
 	from, to chat.Seq  // the first and the last entry that may have changed it
-	read     *snapshot // has been read, but is ahead of the session; see invariant V3
+	read     *snapshot // has been read, but is ahead of the stream; see invariant V3
 }
 
 // hidesRecount reports whether a change deletes a message that the viewer cannot see, but that may count as a reply to one from an earlier

@@ -13,13 +13,14 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/service/subscription"
 	"github.com/chatnode/chatnode/shard/router"
 )
 
 const (
-	// A room keeps a decoded frame for each viewer, up to this number. In a burst, a crowd is spread over many positions, and each position
-	// divides the entries into different frames.
-	framesCachedMax = 128
+	// A room keeps one [news] for each viewer, up to this number. In a burst, a crowd is spread over many positions, and each position
+	// divides the entries differently.
+	newsCachedMax = 128
 
 	expiryEvery = 4 * time.Second // between two checks whether retention has removed messages
 )
@@ -37,10 +38,10 @@ type room struct {
 	viewers atomic.Int64 // changed under the service's lock
 
 	// Thousands of viewers need each result at once. They wait for one flight and continue together, whereas a lock would serve them in turn.
-	decoding, reading singleflight.Group
+	rendering, reading singleflight.Group
 
 	mu        sync.Mutex // guards the following fields; never held during a read
-	frames    []*news
+	news      []*news
 	snapshots map[chat.Seq]cachedSnapshot
 	first     chat.Seq // the earliest entry that retention has left
 	firstAt   time.Time
@@ -93,35 +94,50 @@ func (r *room) leave() {
 	}
 }
 
-// newsOf returns the meaning of a session's frame. Sessions at the same position produce the same text, which is therefore decoded once.
-func (r *room) newsOf(frame []byte) (*news, error) {
+// newsOf returns the meaning of an event's entries. Viewers at the same position get the same entries, which are therefore rendered once.
+func (r *room) newsOf(from *subscription.Event) *news {
+	if n := r.cachedNews(from); n != nil {
+		return n
+	}
+	return r.loadNews(*from) // a copy, so that only this path moves an event to the heap
+}
+
+func (r *room) cachedNews(from *subscription.Event) *news {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, n := range slices.Backward(r.news) {
+		if n.isOf(from) {
+			return n
+		}
+	}
+	return nil
+}
+
+func (r *room) loadNews(from subscription.Event) *news {
 	cached := func() (*news, bool) {
+		n := r.cachedNews(&from)
+		return n, n != nil
+	}
+	load := func(ctx context.Context) (*news, error) {
+		entries := make([]*chat.Entry, from.Len())
+		for i := range entries {
+			entries[i] = from.Entry(i)
+		}
+		n := r.s.interpret(ctx, r.roomKey, entries)
 		r.mu.Lock()
 		defer r.mu.Unlock()
-		for _, n := range slices.Backward(r.frames) {
-			if n.text == string(frame) {
-				return n, true
-			}
-		}
-		return nil, false
-	}
-	if n, ok := cached(); ok { // before the frame is copied, which would be most of the garbage of a burst
-		return n, nil
-	}
-	text := string(frame)
-	return once(&r.decoding, text, cached, func(ctx context.Context) (*news, error) {
-		n, err := r.s.decode(ctx, r.roomKey, text)
-		if err != nil {
-			return nil, err
-		}
-		r.mu.Lock()
-		defer r.mu.Unlock()
-		r.frames = append(r.frames, n)
-		if extra := len(r.frames) - int(min(r.viewers.Load(), framesCachedMax)); extra > 0 {
-			r.frames = slices.Delete(r.frames, 0, extra)
+		r.news = append(r.news, n)
+		if extra := len(r.news) - int(min(r.viewers.Load(), newsCachedMax)); extra > 0 {
+			r.news = slices.Delete(r.news, 0, extra)
 		}
 		return n, nil
-	})
+	}
+	key := strconv.FormatUint(uint64(from.From), 10) + "-" + strconv.FormatUint(uint64(from.To), 10)
+	for { // repeats if the flight was for a viewer who sees these entries differently
+		if n, _ := once(&r.rendering, key, cached, load); n.isOf(&from) { // load cannot fail
+			return n
+		}
+	}
 }
 
 // snapshot returns the state of a message. It may lack the entry `wanted` if a read of that message began within [refreshEvery].

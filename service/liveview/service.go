@@ -10,7 +10,7 @@ import (
 	"github.com/chatnode/chatnode/internal/cpubudget"
 	"github.com/chatnode/chatnode/service/convlist"
 	"github.com/chatnode/chatnode/service/queries"
-	"github.com/chatnode/chatnode/wire"
+	"github.com/chatnode/chatnode/service/subscription"
 )
 
 const (
@@ -24,29 +24,14 @@ type Backend interface {
 	convlist.Backend
 }
 
-// Session is the server side of a view's connection. Package session implements it.
-type Session interface {
-	// NextText returns the next frame. If there is none, it returns "", and reports whether the session has ended.
-	NextText() (text string, ended bool)
-	// UseFrame is like NextText, but lends the frame, if any, to a function.
-	UseFrame(use func(text []byte)) (ended bool)
-	// Tick closes the session if its token has expired.
-	Tick(now time.Time)
-	// Heard keeps the user online. The time is from mono.Now.
-	Heard(at int64)
-	// Left records that the client has closed the connection.
-	Left()
-	Close()
-}
-
 // Deps holds the dependencies of a [Service].
 type Deps struct {
 	Backend Backend
 	Follow  convlist.Follow
 	CPU     *cpubudget.Budget // may be nil
 
-	// Attend starts a session. It has no subscription if subscribe is nil. The callback `wake` signals that it has a frame.
-	Attend func(ctx context.Context, wake func(), who auth.Principal, subscribe *wire.SubscribeRequest) Session
+	Subscriptions *subscription.Service
+
 	// People returns the users whose profiles the viewer may see.
 	People func(ctx context.Context, viewer *auth.Principal, users []chat.UserID) ([]Person, error)
 }
@@ -80,11 +65,4 @@ type View interface {
 	Tick(now time.Time)
 	// Close releases the view. Set `left` if the client has closed the connection.
 	Close(left bool)
-}
-
-func closeSession(s Session, left bool) {
-	if left {
-		s.Left()
-	}
-	s.Close()
 }

@@ -9,11 +9,12 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
-	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/service/queries"
+	"github.com/chatnode/chatnode/service/subscription"
+	"github.com/chatnode/chatnode/wire"
 )
 
-// receiveBytesMax is the size of the frames after which an event is complete, so that a client that has fallen behind gets events of bounded size.
+// receiveBytesMax is the size of the entries after which an event is complete, so that a client that has fallen behind gets events of bounded size.
 const receiveBytesMax = 256 << 10
 
 // timeline is the view of a conversation's main timeline, or of one thread.
@@ -23,13 +24,13 @@ type timeline struct {
 	who     auth.Principal
 	cursors cursors
 	wake    func()
-	session Session
+	stream  *subscription.Stream
 	room    *room
 
 	root     chat.Seq    // the thread's first message
 	access   rows.Access // what the viewer may see, as of the last reset
 	first    chat.Seq    // the client has been told that nothing exists before this entry
-	position chat.Seq    // the latest entry that the session has delivered
+	position chat.Seq    // the latest entry that the stream has delivered
 
 	stale     map[chat.Seq]*staleMessage
 	refreshAt time.Time // when the stale messages are read; zero if that is not planned
@@ -75,39 +76,44 @@ func (t *timeline) advance(ctx context.Context, e *Event) error {
 	return t.refresh(ctx, e)
 }
 
-// receive takes the frames of the session.
+// receive takes the events of the stream.
 func (t *timeline) receive(e *Event) (resets bool, err error) {
 	for received := 0; received < receiveBytesMax; {
-		n, err := t.nextNews()
-		if n == nil {
-			return resets, err
+		next, ok := t.stream.Next()
+		if !ok {
+			return resets, nil
 		}
-		received += len(n.text)
-		if err := t.take(n, e); err != nil {
+		n, err := t.take(&next, e)
+		if err != nil {
 			return false, err
 		}
-		resets = resets || n.resets || slices.ContainsFunc(n.changes, t.hidesRecount)
+		if n != nil {
+			received += n.bytes
+			resets = resets || n.resets || slices.ContainsFunc(n.changes, t.hidesRecount)
+		}
 	}
-	t.wake() // the session has more
+	t.wake() // the stream has more
 	return resets, nil
 }
 
-// nextNews returns the meaning of the session's next frame, or nil if there is none.
-func (t *timeline) nextNews() (n *news, err error) {
-	if ended := t.session.UseFrame(func(text []byte) { n, err = t.room.newsOf(text) }); ended {
-		return nil, chat.E("live", chat.Unavailable, "the session has ended", nil)
+// take adds an event of the stream to e. If it has entries, take returns their meaning.
+func (t *timeline) take(from *subscription.Event, e *Event) (*news, error) {
+	switch from.Type {
+	case wire.Entries:
+		n := t.room.newsOf(from)
+		t.takeNews(n, e)
+		return n, nil
+	case wire.MarksType:
+		for _, m := range from.Marks {
+			e.Put = append(e.Put, renderReceipt(m))
+		}
+	case wire.Typing:
+		t.typing.start(from.User)
 	}
-	return n, err
+	return nil, from.Err
 }
 
-func errRemoved() error {
-	return chat.E("live", chat.NotFound, "the conversation does not exist, or you are not a member of it", nil)
-}
-
-func (t *timeline) take(n *news, e *Event) error {
-	if n.err != nil {
-		return n.err
-	}
+func (t *timeline) takeNews(n *news, e *Event) {
 	t.position = max(t.position, n.head)
 	before := len(e.Put)
 	for i := range n.arrivals {
@@ -124,10 +130,8 @@ func (t *timeline) take(n *news, e *Event) error {
 		t.markStale(c)
 	}
 	if t.Thread == 0 {
-		e.Put, e.Drop = append(e.Put, n.receipts...), append(e.Drop, n.departed...)
+		e.Drop = append(e.Drop, n.departed...)
 	}
-	t.typing.start(n.typists)
-	return nil
 }
 
 // includes reports whether a message belongs to the view, given the first message of its thread.
@@ -162,14 +166,13 @@ func (t *timeline) expire(e *Event) error {
 
 // Tick implements [View].
 func (t *timeline) Tick(now time.Time) {
-	t.session.Heard(mono.Of(now))
-	t.session.Tick(now)
+	t.stream.Tick(now)
 	t.typing.expire(now)
 	t.ticked = true
 }
 
 // Close implements [View].
 func (t *timeline) Close(left bool) {
-	closeSession(t.session, left)
+	t.stream.Close(left)
 	t.room.leave()
 }

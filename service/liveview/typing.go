@@ -17,14 +17,12 @@ type typists struct {
 	changed bool // since the last report
 }
 
-func (t *typists) start(users []chat.UserID) {
-	for _, user := range users {
-		if t.until == nil {
-			t.until = make(map[chat.UserID]time.Time)
-		}
-		t.changed = t.changed || t.until[user].IsZero()
-		t.until[user] = time.Now().Add(typingFor)
+func (t *typists) start(user chat.UserID) {
+	if t.until == nil {
+		t.until = make(map[chat.UserID]time.Time)
 	}
+	t.changed = t.changed || t.until[user].IsZero()
+	t.until[user] = time.Now().Add(typingFor)
 }
 
 func (t *typists) stop(user chat.UserID) {

@@ -13,26 +13,24 @@ import (
 	"github.com/chatnode/chatnode/service/convlist"
 	"github.com/chatnode/chatnode/service/presence"
 	"github.com/chatnode/chatnode/service/queries"
+	"github.com/chatnode/chatnode/service/subscription"
 	"github.com/chatnode/chatnode/service/writes"
 )
 
 // Config contains the limits and timeouts of a session. Start from [DefaultConfig].
 type Config struct {
+	subscription.Config // its ReadWait and FrameBytes apply to all reads and frames
+
 	HelloWait        time.Duration // how long a new connection has to send hello
 	ProposeWait      time.Duration // how long a write waits for a quorum, including leader changes
-	ReadWait         time.Duration // the timeout of a read, measured from its arrival
-	TryWait          time.Duration // the timeout of a subscription's first read attempt; it doubles with each retry
 	SlotWait         time.Duration // a read that takes longer is assumed to wait for another node, and stops counting toward ReadersMax
-	RetryWait        time.Duration // the delay before a failed catch-up read is retried
 	StallMax         time.Duration // how long a client may leave output unread before it is closed with slow_reader
 	QueueBytesMax    int           // the size limit of the output queue
-	FrameBytes       int           // the approximate maximum size of an outgoing frame
 	UnackedMax       int           // the maximum number of unacknowledged sends per conversation
 	SendsMax         int           // the maximum number of unacknowledged writes across all conversations
 	SubscriptionsMax int
 	RequestsMax      int // the maximum number of pending reads
 	ReadersMax       int // maximum concurrent reads per queue on a LAN, not counting reads that have exceeded SlotWait
-	CatchUpBytes     int // the size limit of one catch-up read
 	BadFramesMax     int // the number of malformed frames after which the session is closed
 	ObjectsPerSecMax int
 }
@@ -40,16 +38,24 @@ type Config struct {
 // DefaultConfig returns the limits that are documented in docs/reference/limits.md.
 func DefaultConfig() Config {
 	return Config{
-		HelloWait: 10 * time.Second, ProposeWait: 10 * time.Second, ReadWait: 10 * time.Second,
-		TryWait: 50 * time.Millisecond, SlotWait: 20 * time.Millisecond, RetryWait: 200 * time.Millisecond, StallMax: 30 * time.Second,
-		QueueBytesMax: 256 << 10, FrameBytes: 32 << 10,
-		UnackedMax: chat.UnackedPerConvMax, SendsMax: 2048, SubscriptionsMax: 1000,
-		RequestsMax: 64, ReadersMax: 4, CatchUpBytes: 64 << 10, BadFramesMax: 16, ObjectsPerSecMax: 100_000,
+		Config:    subscription.DefaultConfig(),
+		HelloWait: 10 * time.Second, ProposeWait: 10 * time.Second, SlotWait: 20 * time.Millisecond, StallMax: 30 * time.Second,
+		QueueBytesMax: 256 << 10, UnackedMax: chat.UnackedPerConvMax, SendsMax: 2048, SubscriptionsMax: 1000,
+		RequestsMax: 64, ReadersMax: 4, BadFramesMax: 16, ObjectsPerSecMax: 100_000,
 	}
+}
+
+// Backend gives a session access to the replicated log. A node's router implements it. All methods are safe for concurrent use.
+type Backend interface {
+	writes.Backend
+	queries.Backend
+	convlist.Backend
 }
 
 // Deps contains the dependencies of a session.
 type Deps struct {
+	Subscriptions *subscription.Service
+
 	Marks    *writes.Marks // shared by all sessions of the node
 	Follow   convlist.Follow
 	Presence *presence.Tracker
@@ -59,13 +65,11 @@ type Deps struct {
 	EmailNotices bool // the server is configured to send email notices
 	Calls        bool // the server is configured to host calls
 	Backend      Backend
-	Tails        Tails
 	Verify       func(token string) (auth.Principal, error)
 	Registry     *Registry         // shared by all sessions of the node
-	Sender       *writes.Sender    // shared by all sessions of the node, and by the HTTP API; nil for a [Listener]
+	Sender       *writes.Sender    // shared by all sessions of the node, and by the HTTP API
 	Meter        Meter             // nil records no metrics
 	Tracer       *trace.Tracer     // nil if tracing is disabled
-	Accesses     *Accesses         // shared by all sessions of the node
 	Sharing      *queries.Sharing  // shared by all sessions of the node
 	Shedder      *queries.Shedder  // shared with the HTTP API; nil rejects no read
 	Writes       *ratelimit.Rate   // the rate limit for each user's writes; nil means unlimited

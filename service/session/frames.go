@@ -1,11 +1,7 @@
 package session
 
 import (
-	"slices"
-
-	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/sabotage"
-	"github.com/chatnode/chatnode/service/queries"
+	"github.com/chatnode/chatnode/internal/contain"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -18,11 +14,8 @@ func (s *Session) NextFrame() (frame *Frame, end *Ending) {
 		return nil, s.end
 	}
 	s.out.progress++
-	if f := s.sharedFrame(); f != nil {
-		return f, nil
-	}
-	if len(s.out.full) == 0 && s.state == live {
-		s.fillFrame()
+	if shared := s.fillFrame(); shared != nil {
+		return shared, nil
 	}
 	if s.state == ending && s.out.empty() && !s.out.byeSent {
 		s.bye()
@@ -41,106 +34,25 @@ func (s *Session) NextFrame() (frame *Frame, end *Ending) {
 	return frame, nil
 }
 
-// sharedFrame returns a pre-encoded frame that is shared with other sessions, if this session has nothing else to write. The
-// caller holds s.mu.
-func (s *Session) sharedFrame() *Frame {
-	if s.state != live || len(s.subs.ready) != 1 || !s.out.empty() {
-		return nil
-	}
-	b := s.subs.ready[0]
-	if b.closed || b.receipts.wanted || b.cursor+1 < b.visibleFrom {
-		return nil
-	}
-	text, last, more := b.tail.Frame(b.cursor, b.memberAt, queries.ReaderOf(&s.who), s.cfg.FrameBytes)
-	if text == nil {
-		return nil
-	}
-	b.cursor = last
-	if !more {
-		s.subs.ready, b.listed = s.subs.ready[:0], false // keep the capacity for the next entry
-	}
-	return s.out.share(text)
-}
-
-// fillFrame adds pending entries to the current frame, taking the subscriptions that have new entries in turn. The caller holds s.mu.
-func (s *Session) fillFrame() {
-	for n := len(s.subs.ready); n > 0 && s.out.filled() < s.cfg.FrameBytes && len(s.out.full) == 0; n-- {
-		b := s.subs.ready[0]
-		s.subs.ready[0] = nil
-		s.subs.ready = s.subs.ready[1:]
-		b.listed = false
-		if !b.closed {
-			s.appendNew(b)
+// fillFrame returns a pre-encoded frame that is shared with other sessions, if this session has nothing else to write. Otherwise it adds
+// pending entries to the current frame. The caller holds s.mu.
+func (s *Session) fillFrame() *Frame {
+	defer contain.Recover(s.deps.Logger, contain.Subscription, s.failLocked) // the calling goroutine writes for many sessions
+	if s.out.empty() {
+		if text := s.subs.SharedFrame(); text != nil {
+			return s.out.share(text)
 		}
 	}
-	if len(s.subs.ready) == 0 {
-		s.subs.ready = nil
+	for n := s.subs.Pending(); n > 0 && s.out.filled() < s.cfg.FrameBytes && len(s.out.full) == 0; n-- {
+		s.subs.Deliver()
 	}
-}
-
-// appendNew adds the entries after a subscription's cursor to the current frame. If those entries are no longer buffered in memory, it
-// schedules a read of the log. The caller holds s.mu.
-func (s *Session) appendNew(b *subscription) {
-	if b.cursor+1 >= b.visibleFrom && s.skip(b) {
-		start := s.out.begin()
-		head := b.tail.HeadFor(b.cursor, b.memberAt, queries.ReaderOf(&s.who))
-		buf := wire.OpenEntries(start, b.conv, max(head, b.cursor))
-		bare := len(buf)
-		out, last, removed, ok := b.tail.Append(buf, b.cursor, b.memberAt, queries.ReaderOf(&s.who), bare+s.cfg.FrameBytes)
-		if ok {
-			if last > max(head, b.cursor) { // more entries arrived after head was read
-				entries := slices.Clone(out[bare:])
-				out = append(wire.OpenEntries(start, b.conv, last), entries...)
-			}
-			if last > b.cursor {
-				s.out.commit(wire.CloseEntries(out))
-				b.cursor = last
-				if removed {
-					s.endRemoved(b)
-					return
-				}
-				if last < head {
-					s.markReady(b)
-				}
-			}
-			s.appendMarks(b)
-			return
-		}
-		b.tailStopped = true
-	}
-	b.reading = true
-	s.enqueueRead(&s.reading().subscribe, func() { s.catchUp(b) })
-}
-
-// skip advances the cursor of a subscription in live mode past the entries that this mode omits. It reports whether the in-memory buffer
-// (the tail) can supply the remaining entries. The caller holds s.mu.
-func (s *Session) skip(b *subscription) bool {
-	if !b.live {
-		return true
-	}
-	to, ok := b.tail.Skip(b.cursor, b.memberAt, queries.ReaderOf(&s.who))
-	if ok {
-		s.skipTo(b, to)
-	}
-	return ok
-}
-
-func (s *Session) skipTo(b *subscription, to chat.Seq) {
-	if to > b.cursor && !sabotage.SilentSkip() {
-		s.out.add(&wire.Reply{Type: wire.Skip, Conv: b.conv, From: b.cursor + 1, To: to})
-	}
-	b.cursor = max(b.cursor, to)
+	return nil
 }
 
 // bye queues the final frame of the session. The caller holds s.mu.
 func (s *Session) bye() {
 	r := &wire.Reply{
-		Type: wire.Bye, Code: s.end.Code, Message: s.end.Message, RetryAfterMS: uint64(s.end.RetryAfter.Milliseconds()),
-	}
-	for _, b := range s.subs.all {
-		if b.open && len(r.Resume) < wire.ResumeMax {
-			r.Resume = append(r.Resume, wire.Cursor{Conv: b.conv, Seq: b.cursor})
-		}
+		Type: wire.Bye, Code: s.end.Code, Message: s.end.Message, RetryAfterMS: uint64(s.end.RetryAfter.Milliseconds()), Resume: s.subs.Cursors(),
 	}
 	s.out.add(r)
 	s.out.byeSent = true

@@ -10,8 +10,8 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv"
-	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
+	"github.com/chatnode/chatnode/service/subscription"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -110,8 +110,8 @@ func TestLiveViewersAskTogether(t *testing.T) {
 		c.Must(t, conv.Create{Conv: "r", Kind: chat.Channel, Creator: "ann", Device: "d", ClientID: sessiontest.ID(4000)})
 		c.Members(t, "r", 4001, chat.Writer, "bob")
 		deps := c.Deps()
-		deps.Accesses = session.NewAccesses(distant{c})
-		defer deps.Accesses.Close()
+		deps.Subscriptions.Accesses = subscription.NewAccesses(distant{c}, nil)
+		defer deps.Subscriptions.Accesses.Close()
 		var all []*sessiontest.Device
 		for i := range viewers {
 			d := sessiontest.Login(t, sessiontest.Config(), deps, "bob", fmt.Sprint("d", i))

@@ -1,11 +1,9 @@
 package session
 
 import (
-	"cmp"
 	"context"
 	"time"
 
-	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/service/presence"
@@ -15,24 +13,13 @@ import (
 
 // presenceState is the part of a session that publishes its device's presence and receives the presence of other users.
 type presenceState struct {
-	member      *presence.Member // publishes this device's status; nil before authentication
-	viewer      *presence.Viewer // nil until the client sends its first watch request
-	typedAt     int64            // when the last typing indicator was forwarded
-	hearsTyping bool             // the client receives typing indicators
-	left        bool             // the client closed the connection deliberately, as when a browser tab is closed
-	oneWay      bool             // the client cannot answer, so it may have gone without notice
+	member  *presence.Member // publishes this device's status; nil before authentication
+	viewer  *presence.Viewer // nil until the client sends its first watch request
+	typedAt int64            // when the last typing indicator was forwarded
+	left    bool             // the client closed the connection deliberately, as when a browser tab is closed
 
 	followsDrafts    bool // the client receives drafts_changed frames
 	followsScheduled bool // the client receives scheduled_changed frames
-}
-
-// deviceOf returns the device to report as connected, which gets no push notifications. A one-way connection therefore names none, as with a
-// long poll. Notifications then wait briefly for the user to read the message.
-func (p *presenceState) deviceOf(who *auth.Principal, own chat.DeviceID) chat.DeviceID {
-	if p.oneWay {
-		return ""
-	}
-	return cmp.Or(who.Device, own)
 }
 
 // presenceLife is how long a presence response is valid in a conversation that is too large for live updates.
@@ -55,7 +42,7 @@ func (s *Session) Left() {
 
 // watch handles a watch request. It returns the presence of the listed users, and then pushes changes.
 func (s *Session) watch(req *wire.WatchRequest) {
-	s.hearTyping()
+	s.subs.HearTyping()
 	s.mu.Lock()
 	if s.presence.viewer == nil && s.state == live {
 		s.presence.viewer = s.deps.Presence.View(s.who.User, queries.Knows(s.deps.Backend), s.deps.Sharing.StillVisible, s.pushPresence)
@@ -96,7 +83,7 @@ const typingEvery = 2500 * time.Millisecond
 
 // typing forwards the user's typing indicator to the other members.
 func (s *Session) typing(req *wire.TypingRequest) {
-	s.hearTyping()
+	s.subs.HearTyping()
 	s.mu.Lock()
 	now := mono.Now()
 	tell := now-s.presence.typedAt > int64(typingEvery)
@@ -113,57 +100,20 @@ func (s *Session) typing(req *wire.TypingRequest) {
 	}
 }
 
-// hearTyping enables the delivery of typing indicators. It is called for each watch, presence or typing request.
-func (s *Session) hearTyping() {
-	s.mu.Lock()
-	var open []*subscription
-	if !s.presence.hearsTyping {
-		s.presence.hearsTyping = true
-		for _, b := range s.subs.all {
-			if b.tail != nil {
-				open = append(open, b)
-			}
-		}
-	}
-	s.mu.Unlock()
-	for _, b := range open {
-		b.hearTyping()
-	}
-}
-
-func (b *subscription) hearTyping() {
-	knows := queries.Knows(b.s.deps.Backend)
-	b.tail.HearTyping(func(u chat.UserID) {
-		if u != b.s.who.User && b.admitted() {
-			b.s.deps.Presence.IfShown(u, b.s.who.User, knows, func() { b.s.pushSoft(&wire.Reply{Type: wire.Typing, Conv: b.conv, User: u}) })
-		}
-	})
-}
-
-// admitted reports whether the user's access to the conversation has been confirmed. The subscription's buffer of recent entries ([Tail])
-// is opened before that check.
-func (b *subscription) admitted() bool {
-	b.s.mu.Lock()
-	defer b.s.mu.Unlock()
-	return b.open && !b.closed
-}
-
-// pushPresence sends presence changes to the client.
+// pushPresence sends presence changes to the client, and reports whether it did.
 func (s *Session) pushPresence(users []wire.Presence) bool {
-	return s.pushSoft(&wire.Reply{Type: wire.PresenceType, Presence: wire.PresenceBody{Users: users}})
-}
-
-// pushSoft queues a low-priority frame, and reports whether it did. It drops the frame if the output queue is backed up.
-func (s *Session) pushSoft(r *wire.Reply) bool {
 	s.mu.Lock()
-	if s.out.size() >= s.cfg.FrameBytes || s.state != live {
+	if s.backedUp() || s.state != live {
 		s.mu.Unlock()
 		return false
 	}
-	s.out.add(r)
-	s.unlockAndWake()
+	defer s.unlockAndWake()
+	s.out.add(&wire.Reply{Type: wire.PresenceType, Presence: wire.PresenceBody{Users: users}})
 	return true
 }
+
+// backedUp reports whether low-priority frames, such as presence and typing indicators, must be dropped. The caller holds s.mu.
+func (s *Session) backedUp() bool { return s.out.size() >= s.cfg.FrameBytes }
 
 // peer returns the presence of the other user of a direct conversation, for the ack of a message. The caller holds s.mu.
 func (s *Session) peer(c chat.ConvID) wire.PresenceState {

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
+	"github.com/chatnode/chatnode/service/subscription"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -36,7 +36,8 @@ func TestStrangerHearsNobodyWrite(t *testing.T) {
 	c.Room(t, "a", "bob")
 	held := &heldReads{Cluster: c, begun: make(chan struct{}, 1), released: make(chan struct{})}
 	deps := c.Deps()
-	deps.Backend, deps.Accesses = held, session.NewAccesses(held)
+	sessiontest.UseBackend(deps, held)
+	deps.Subscriptions.Accesses = subscription.NewAccesses(held, nil)
 	writes := func(r wire.Reply) bool { return r.Type == wire.Typing }
 	bob, eve := sessiontest.Login(t, sessiontest.Config(), deps, "bob", "phone"), sessiontest.Login(t, sessiontest.Config(), deps, "eve", "phone")
 	for _, d := range []*sessiontest.Device{bob, eve} {

@@ -12,6 +12,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
+	"github.com/chatnode/chatnode/service/subscription"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -44,7 +45,8 @@ func dying(t *testing.T) *session.Deps {
 	c.Room(t, "r", "bob")
 	c.Room(t, "dead", "bob")
 	deps := c.Deps()
-	deps.Backend, deps.Accesses = leaderless{c}, session.NewAccesses(leaderless{c})
+	sessiontest.UseBackend(deps, leaderless{c})
+	deps.Subscriptions.Accesses = subscription.NewAccesses(leaderless{c}, nil)
 	return deps
 }
 
@@ -104,7 +106,8 @@ func TestReadsThatWaitHoldNobodyUp(t *testing.T) {
 func TestReconnectWithoutSomeLeaders(t *testing.T) {
 	c := sessiontest.New(t)
 	deps := c.Deps()
-	deps.Backend, deps.Accesses = leaderless{c}, session.NewAccesses(leaderless{c})
+	sessiontest.UseBackend(deps, leaderless{c})
+	deps.Subscriptions.Accesses = subscription.NewAccesses(leaderless{c}, nil)
 	cfg := sessiontest.Config()
 	cfg.ReadWait = 10 * time.Minute
 	var all []string
@@ -160,7 +163,7 @@ func TestTimeOfReadsStandsStillWithTheClient(t *testing.T) {
 		cfg := sessiontest.Config()
 		cfg.QueueBytesMax, cfg.ReadersMax = 1<<10, 1
 		deps, gate := c.Deps(), make(chan struct{})
-		deps.Backend = gated{c, gate}
+		sessiontest.UseBackend(deps, gated{c, gate})
 		d := sessiontest.Login(t, cfg, deps, "bob", "d")
 		d.Stall(true)
 		c.Say(t, "r", 1, strings.Repeat("x", 2<<10))
@@ -200,7 +203,7 @@ func TestTimeOfSendsBeginsWhenTheirTurnComes(t *testing.T) {
 		cfg := sessiontest.Config()
 		cfg.QueueBytesMax = 1
 		deps := c.Deps()
-		deps.Backend = punctual{c}
+		sessiontest.UseBackend(deps, punctual{c})
 		d := sessiontest.Login(t, cfg, deps, "bob", "d")
 		d.Stall(true)
 		received := make(chan struct{})
@@ -236,7 +239,7 @@ func TestReadsThatComeBackAtOnceAreBounded(t *testing.T) {
 		c.Say(t, "r", 1, strings.Repeat("x", each))
 		cfg := sessiontest.Config()
 		deps, gate := c.Deps(), make(chan struct{})
-		deps.Backend = gated{c, gate}
+		sessiontest.UseBackend(deps, gated{c, gate})
 		d := sessiontest.Login(t, cfg, deps, "bob", "d")
 		d.Stall(true)
 		asked := numbers(100, cfg.RequestsMax)

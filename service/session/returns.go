@@ -34,8 +34,9 @@ func (r *returns) after(clients int) time.Duration {
 }
 
 // returnMS returns how many milliseconds a client should wait before it fails over if this node becomes unreachable.
-func (r *Registry) returnMS() uint64 {
+func (s *Session) returnMS() uint64 {
+	r, clients := s.deps.Registry, s.deps.Subscriptions.Registry.Len() // streams fail over too
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return uint64(r.returns.after(len(r.sessions)).Milliseconds())
+	return uint64(r.returns.after(clients).Milliseconds())
 }

@@ -11,11 +11,11 @@ import (
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/internal/retryafter"
 	"github.com/chatnode/chatnode/internal/trace"
 	"github.com/chatnode/chatnode/service/authz"
 	"github.com/chatnode/chatnode/service/convlist"
+	"github.com/chatnode/chatnode/service/subscription"
 	"github.com/chatnode/chatnode/service/writes"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -34,21 +34,21 @@ type Session struct {
 	connection uint64        // the ordinal of this connection on the node
 	parent     *trace.Parent // the trace context from hello; immutable once the session is live
 	sealed     bool          // whether the client supports end-to-end encryption; immutable once the session is live
-	login      user.Login    // the account session, or only the user if the token has no session; only Confirmed changes once registered
 
 	mu     sync.Mutex // guards the following fields; a tail's lock may be acquired while it is held
 	state  state
 	who    auth.Principal
-	signer string // the [auth.Principal.Signer] of the latest token
 	device chat.DeviceID
 	end    *Ending
+
+	credential *subscription.Credential // nil before authentication
 
 	in       intake
 	out      output
 	writes   pendingWrites
-	reads    *readQueues // nil until the first read, because many connections never read
-	subs     subscriptions
-	lists    *convlist.Live // nil until the first feed request, and immutable afterwards; never call it while mu is held
+	reads    *readQueues       // nil until the first read, because many connections never read
+	subs     *subscription.Set // immutable, and guarded by mu as its methods describe
+	lists    *convlist.Live    // nil until the first feed request, and immutable afterwards; never call it while mu is held
 	presence presenceState
 }
 
@@ -87,6 +87,7 @@ func New(ctx context.Context, cfg *Config, deps *Deps, tr Transport, token strin
 		cfg: cfg, deps: deps, tr: tr, id: hex.EncodeToString(id[:]), token: token,
 		ctx: ctx, in: intake{began: now}, connection: deps.Registry.connections.Add(1),
 	}
+	s.subs = deps.Subscriptions.NewSet(&cfg.Config, &s.who, subscriber{s})
 	s.out.limit = cfg.FrameBytes
 	s.out.room.L, s.out.seenAt = &s.mu, now
 	return s
@@ -98,16 +99,9 @@ func (s *Session) ID() string { return s.id }
 // Close releases the session after its transport has closed, and waits for the session's goroutines.
 func (s *Session) Close() {
 	s.mu.Lock()
-	was, key := s.state, deviceKey{s.who.User, s.device}
+	was, key, credential := s.state, deviceKey{s.who.User, s.device}, s.credential
 	s.state = closed
-	tails := s.subs.closingTails
-	for _, b := range s.subs.all {
-		b.closed = true
-		if b.tail != nil {
-			tails = append(tails, b.tail)
-		}
-	}
-	s.subs = subscriptions{}
+	s.subs.Stop()
 	if s.reads != nil {
 		s.reads.end()
 	}
@@ -124,9 +118,8 @@ func (s *Session) Close() {
 	if lists != nil {
 		lists.Close()
 	}
-	for _, t := range tails {
-		t.Close()
-	}
+	s.subs.Close()
+	s.deps.Subscriptions.Registry.Remove(credential)
 	if key.device != "" {
 		s.deps.Registry.unregister(key, s)
 	}
@@ -137,14 +130,28 @@ func (s *Session) Close() {
 // returns the [Ending].
 func (s *Session) End(code chat.Code, msg string, retryAfter time.Duration, now time.Time) {
 	s.mu.Lock()
-	if s.state >= ending {
-		s.mu.Unlock()
-		return
+	defer s.unlockAndWake()
+	s.endLocked(Ending{Code: code, Message: msg, RetryAfter: retryAfter, At: now})
+}
+
+func (s *Session) endLocked(end Ending) {
+	if s.state < ending {
+		s.state, s.end = ending, &end
+		s.subs.Stop()
+		s.out.room.Broadcast()
 	}
-	s.state = ending
-	s.end = &Ending{Code: code, Message: msg, RetryAfter: retryAfter, At: now}
-	s.out.room.Broadcast()
-	s.unlockAndWake()
+}
+
+// fail ends the session after a panic, which may have left its counters and queues in any state (S7).
+func (s *Session) fail(err error) {
+	s.mu.Lock()
+	defer s.unlockAndWake()
+	s.failLocked(err)
+}
+
+func (s *Session) failLocked(err error) {
+	code, msg, _ := wire.Explain(err)
+	s.endLocked(Ending{Code: code, Message: msg, At: time.Now()})
 }
 
 // User returns the authenticated user, or "" before authentication.
@@ -173,7 +180,7 @@ func (s *Session) Tick(now time.Time) {
 	case s.state == fresh && now.Sub(s.in.began) > s.cfg.HelloWait:
 		code, msg = chat.Timeout, "the client did not send a hello frame within "+s.cfg.HelloWait.String()
 	case s.state == live && !s.who.Holds(s.deps.Clock.At(now)):
-		code, msg = chat.Unauthenticated, "the token has expired; reconnect with a new token"
+		code, msg = chat.Unauthenticated, subscription.ExpiredMessage
 	case s.state == live && now.Sub(s.out.seenAt) > s.cfg.StallMax:
 		code, msg = chat.SlowReader, "the client has not read from the connection for "+s.cfg.StallMax.String()
 	}
@@ -292,7 +299,7 @@ func (s *Session) handle(req wire.Request, st state, now time.Time) {
 	case *wire.WatchRequest:
 		s.watch(req)
 	case *wire.PresenceRequest:
-		s.hearTyping()
+		s.subs.HearTyping()
 		s.presence.member.Set(req.State)
 		s.reply(&wire.Reply{Type: wire.PresenceType, Ref: req.Ref, Presence: wire.PresenceBody{State: req.State}})
 	case *wire.TypingRequest:
@@ -300,7 +307,7 @@ func (s *Session) handle(req wire.Request, st state, now time.Time) {
 	case *wire.DraftsRequest:
 		s.drafts(req)
 	case *wire.PingRequest:
-		s.reply(&wire.Reply{Type: wire.Pong, Ref: req.Ref, TimeMS: s.deps.Clock.At(now).UnixMilli(), ReturnMS: s.deps.Registry.returnMS()})
+		s.reply(&wire.Reply{Type: wire.Pong, Ref: req.Ref, TimeMS: s.deps.Clock.At(now).UnixMilli(), ReturnMS: s.returnMS()})
 	case *wire.HistoryRequest:
 		s.read(req, req.Level)
 	case *wire.InfoRequest:

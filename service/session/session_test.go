@@ -432,11 +432,11 @@ func TestRenewedToken(t *testing.T) {
 func TestDisabledUserLosesConnections(t *testing.T) {
 	deps := sessiontest.New(t).Deps()
 	ann, bob := sessiontest.Login(t, sessiontest.Config(), deps, "ann", "phone"), sessiontest.Login(t, sessiontest.Config(), deps, "bob", "phone")
-	in := deps.Registry.SignedIn(nil)
+	in := deps.Subscriptions.Registry.SignedIn(nil)
 	if len(in) != 2 {
 		t.Errorf("%v are signed in, want ann and bob", in)
 	}
-	deps.Registry.SignOut(user.SessionID{User: "ann"}, time.Now())
+	deps.Subscriptions.Registry.SignOut(user.SessionID{User: "ann"}, time.Now())
 	if end := ann.Ending(); end.Code != chat.Unauthenticated {
 		t.Errorf("ann's connection ended with %q, want unauthenticated", end.Code)
 	}

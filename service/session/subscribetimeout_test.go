@@ -10,8 +10,8 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/rtt"
-	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
+	"github.com/chatnode/chatnode/service/subscription"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -34,7 +34,7 @@ func TestSubscriptionRetriesAfterTheLeadersTimeout(t *testing.T) {
 	b.Room(t, "r", "bob")
 	deps := b.Deps()
 	sessiontest.UseBackend(deps, b)
-	deps.Accesses = session.NewAccesses(b)
+	deps.Subscriptions.Accesses = subscription.NewAccesses(b, nil)
 	d := sessiontest.Login(t, sessiontest.Config(), deps, "bob", "d")
 	b.pending.Store(true)
 	d.Send(`{"type":"subscribe","ref":1,"conv":"r","from":1}`)
@@ -50,7 +50,7 @@ func (otherRegion) RoundTrip() *rtt.Estimate { return rtt.Of(200 * time.Millisec
 
 // lateStream is a buffer whose stream starts after a delay.
 type lateStream struct {
-	session.Tail
+	subscription.Tail
 	delay   time.Duration
 	awaited *atomic.Bool
 }
@@ -76,7 +76,7 @@ func TestOnlyANearSubscriptionWaitsForTheStream(t *testing.T) {
 				sessiontest.UseBackend(deps, otherRegion{c})
 			}
 			var awaited atomic.Bool
-			deps.Tails = func(id chat.ConvID, live bool, moved func()) session.Tail {
+			deps.Subscriptions.Tails = func(id chat.ConvID, live bool, moved func()) subscription.Tail {
 				return lateStream{c.Tails(id, live, moved), delay, &awaited}
 			}
 			d := sessiontest.Login(t, sessiontest.Config(), deps, "bob", "d")

@@ -20,7 +20,7 @@ import (
 	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/rtt"
 	"github.com/chatnode/chatnode/service/fanout"
-	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/service/subscription"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
 )
@@ -99,8 +99,8 @@ func New(tb testing.TB) *Cluster {
 	return c
 }
 
-// Tails adapts the hub to [session.Tails].
-func (c *Cluster) Tails(id chat.ConvID, live bool, moved func()) session.Tail {
+// Tails adapts the hub to [subscription.Tails].
+func (c *Cluster) Tails(id chat.ConvID, live bool, moved func()) subscription.Tail {
 	return c.Hub.OpenAndRead(id, live, moved)
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/testkit/conform"
 	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/service/subscription"
 	"github.com/chatnode/chatnode/service/writes"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -38,16 +39,20 @@ func Config() *session.Config {
 
 // Deps returns the dependencies for a session on this cluster.
 func (c *Cluster) Deps() *session.Deps {
+	log := slog.New(slog.DiscardHandler)
 	return &session.Deps{
-		Backend: c, Marks: writes.NewMarks(c), Accesses: session.NewAccesses(c), Follow: c.Follows.OpenList, Tails: c.Tails,
+		Subscriptions: &subscription.Service{
+			Backend: c, Tails: c.Tails, Accesses: subscription.NewAccesses(c, log), Registry: subscription.NewRegistry(), Logger: log,
+		},
+		Backend: c, Marks: writes.NewMarks(c), Follow: c.Follows.OpenList,
 		Verify: Verify, Registry: session.NewRegistry(), Sender: writes.NewSender(writes.SenderDeps{Backend: c}),
-		Node: "n1", Logger: slog.New(slog.DiscardHandler),
+		Node: "n1", Logger: log,
 	}
 }
 
 // UseBackend replaces the backend for both the reads and the sends of the sessions that use deps.
 func UseBackend(deps *session.Deps, b session.Backend) {
-	deps.Backend, deps.Sender = b, writes.NewSender(writes.SenderDeps{Backend: b})
+	deps.Backend, deps.Subscriptions.Backend, deps.Sender = b, b, writes.NewSender(writes.SenderDeps{Backend: b})
 }
 
 // Device is a session with a fake transport that the test controls.

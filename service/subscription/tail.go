@@ -1,4 +1,4 @@
-package session
+package subscription
 
 import (
 	"context"
@@ -6,17 +6,8 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
-	"github.com/chatnode/chatnode/service/convlist"
-	"github.com/chatnode/chatnode/service/queries"
-	"github.com/chatnode/chatnode/service/writes"
+	"github.com/chatnode/chatnode/service/fanout"
 )
-
-// Backend gives a session access to the replicated log. A node's router implements it. All methods are safe for concurrent use.
-type Backend interface {
-	writes.Backend
-	queries.Backend
-	convlist.Backend
-}
 
 // Tail is an in-memory buffer of a conversation's latest entries, shared by all of its subscribers on a node. Its methods never
 // wait for a lock that is held during a read of the log.
@@ -31,12 +22,14 @@ type Tail interface {
 	// HeadFor returns the latest known sequence number, or 0 if none is known. If the user is removed from the conversation by an entry
 	// later than both of the sequence numbers `after` and `since`, the result does not go past that entry.
 	HeadFor(after, since chat.Seq, user chat.UserID) chat.Seq
-	// Append appends the entries with sequence numbers greater than `after` as comma-separated JSON, up to about bytesMax bytes. If an
-	// entry later than the sequence number `since` removes the user, Append stops after that entry and sets `removed`. The result `ok` is
-	// false if the entry `after`+1 has been evicted, or is missing although later entries exist. The caller must then read from the log.
-	Append(dst []byte, after, since chat.Seq, user chat.UserID, bytesMax int) (out []byte, last chat.Seq, removed, ok bool)
+	// Next returns the entries with sequence numbers greater than `after`, up to about bytesMax bytes of JSON. If an entry later than the
+	// sequence number `since` removes the user, Next stops after that entry and sets `removed`. The result `ok` is false if the entry
+	// `after`+1 has been evicted, or is missing although later entries exist. The caller must then read from the log.
+	Next(after, since chat.Seq, user chat.UserID, bytesMax int) (run fanout.Run, removed, ok bool)
+	// KeepEntries must be called before the first read if the subscriber needs entries as values, and not only as JSON.
+	KeepEntries()
 	// SetVisible records the entries that the user may see, so that edits of other messages are delivered without their bodies. If
-	// currentOnly is set, the intervals may lack earlier memberships, and Append requires a read of the log for such an edit.
+	// currentOnly is set, the intervals may lack earlier memberships, and Next requires a read of the log for such an edit.
 	SetVisible(intervals []rows.Interval, currentOnly bool)
 	// Marks returns the read positions that changed since the cursor `after`, and the next cursor. The result `ok` is false if some changes
 	// are no longer buffered. The caller must then read them from the log.

@@ -1,4 +1,4 @@
-package session
+package subscription
 
 import (
 	"context"
@@ -10,11 +10,12 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/shard/router"
 )
 
 // slow answers each request after a second: every user may read from the first entry on, but mallory.
 type slow struct {
-	Backend
+	router.Reader
 	mu       sync.Mutex
 	requests int
 }
@@ -41,7 +42,7 @@ func (s *slow) Read(_ context.Context, req []byte) ([]byte, error) {
 func TestAccessesAreGathered(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &slow{}
-		a := NewAccesses(s)
+		a := NewAccesses(s, nil)
 		var all sync.WaitGroup
 		for i := range 1000 {
 			all.Go(func() {
@@ -70,7 +71,7 @@ func TestAccessesLeaveOutWhoGaveUp(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		s := &slow{}
-		a := NewAccesses(s)
+		a := NewAccesses(s, nil)
 		ctx, cancel := context.WithTimeout(t.Context(), time.Millisecond)
 		defer cancel()
 		var all sync.WaitGroup

@@ -1,7 +1,8 @@
-package session
+package subscription
 
 import (
 	"context"
+	"log/slog"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -9,6 +10,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/internal/contain"
 	"github.com/chatnode/chatnode/service/queries"
 	"github.com/chatnode/chatnode/shard/router"
 )
@@ -16,7 +18,8 @@ import (
 // Accesses batches the checks of whether users may read a conversation. After a node crashes, all subscribers of a conversation
 // reconnect together. While one query is in flight, further checks are collected into the next one.
 type Accesses struct {
-	backend Backend
+	backend router.Reader
+	log     *slog.Logger
 	ctx     context.Context // for queries that serve several sessions
 	cancel  context.CancelFunc
 	all     sync.WaitGroup // waits for those queries
@@ -40,8 +43,8 @@ type access struct {
 }
 
 // NewAccesses returns an Accesses. All sessions of a node share one.
-func NewAccesses(b Backend) *Accesses {
-	a := &Accesses{backend: b, asking: make(map[chat.ConvID]*asking)}
+func NewAccesses(b router.Reader, log *slog.Logger) *Accesses {
+	a := &Accesses{backend: b, log: log, asking: make(map[chat.ConvID]*asking)}
 	a.ctx, a.cancel = context.WithCancel(context.Background())
 	return a
 }
@@ -112,20 +115,26 @@ func (a *Accesses) request(ctx context.Context, id chat.ConvID, all []*asker) {
 	for _, one := range all {
 		q.Users = append(q.Users, one.user)
 	}
-	got, err := router.Ask(ctx, a.backend, q)
-	for i, one := range all {
-		answer := access{head: got.Head, err: err}
-		if err == nil {
-			answer.since = got.Since[i]
+	fail := func(err error) {
+		for _, one := range all {
+			one.answer <- access{err: err}
 		}
-		one.answer <- answer
+	}
+	defer contain.Recover(a.log, contain.Subscription, fail) // otherwise no later check of the conversation would be sent
+	got, err := router.Ask(ctx, a.backend, q)
+	if err != nil {
+		fail(err)
+		return
+	}
+	for i, since := range got.Since[:len(all)] {
+		all[i].answer <- access{head: got.Head, since: since}
 	}
 }
 
 // followsOn reports whether the in-memory buffer of recent entries (the tail) contains the first entries of a subscription. If so, the log
 // is needed only to check the user's access.
-func (s *Session) followsOn(b *subscription, from chat.Seq) bool {
-	if s.deps.Accesses == nil {
+func (s *Set) followsOn(b *subscription, from chat.Seq) bool {
+	if s.direct {
 		return false
 	}
 	if from == 0 || b.live {
@@ -135,19 +144,19 @@ func (s *Session) followsOn(b *subscription, from chat.Seq) bool {
 	if head == 0 || from > head+1 {
 		return false
 	}
-	_, _, _, ok := b.tail.Append(nil, from-1, 0, "", 1)
+	_, _, ok := b.tail.Next(from-1, 0, "", 1)
 	return ok
 }
 
 // readAccess checks whether the user of a subscription in live mode (which may skip entries) may still read the conversation. After a gap in
 // the tail, every subscriber must check, so the checks are batched. Only a user whose access has changed needs a separate read, to find
 // the entry at which the access ended, or a user for whom the tail has requested it (`separately`).
-func (s *Session) readAccess(ctx context.Context, b *subscription, separately bool) (reads.Page, error) {
+func (s *Set) readAccess(ctx context.Context, b *subscription, separately bool) (reads.Page, error) {
 	if !separately && s.followsOn(b, 0) {
-		page, err := s.deps.Accesses.page(ctx, b.conv, queries.ReaderOf(&s.who), 0)
+		page, err := s.deps.Accesses.page(ctx, b.conv, queries.ReaderOf(s.who), 0)
 		if since, _ := openInterval(page.Visible); err != nil || since == b.visibleFrom {
 			return page, err
 		}
 	}
-	return router.Ask(ctx, s.deps.Backend, reads.Query{Conv: b.conv, User: queries.ReaderOf(&s.who), Mode: reads.Latest, Limit: 1})
+	return router.Ask(ctx, s.deps.Backend, reads.Query{Conv: b.conv, User: queries.ReaderOf(s.who), Mode: reads.Latest, Limit: 1})
 }
