@@ -1,6 +1,8 @@
 package fanout
 
 import (
+	"encoding/json"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -136,8 +138,8 @@ func (t *topic) push(e *chat.Entry) {
 	if e.Type == chat.Redact {
 		t.forget(e.Target)
 	}
-	json := wire.AppendEntry(make([]byte, 0, 320+len(e.Body.Text)+len(e.Body.Text)/8), e)
-	entry := tailEntry{seq: e.Seq, json: json}
+	text := wire.AppendEntry(make([]byte, 0, 320+len(e.Body.Text)+len(e.Body.Text)/8), e)
+	entry := tailEntry{seq: e.Seq, json: text}
 	if t.typed {
 		entry.typed = newTypedEntry(t.conv, e)
 	}
@@ -159,7 +161,7 @@ func (t *topic) push(e *chat.Entry) {
 		a.live.offer(entry, isMinor(e))
 	}
 	t.tail = append(t.tail, entry)
-	t.bytes += len(json)
+	t.bytes += len(text)
 	t.last = e.Seq
 	for t.over(tailFactor) || t.over(t.keptFactor()) && t.delivered() {
 		n := len(t.tail[0].json)
@@ -195,12 +197,18 @@ func (t *topic) keepsAccess(user chat.UserID, at chat.Seq) bool {
 }
 
 // ChangesAccess reports whether an entry makes the conversation public or private, shares its earlier history, or deletes it.
-// It searches the JSON for substrings, because the entry may change other settings too. A false match, which custom data can
-// cause, only costs a read.
-func ChangesAccess(e *chat.Entry) bool {
-	text := e.Body.Text
-	return e.Type == chat.Edit && e.Target == 1 &&
-		(strings.Contains(text, `"open":`) || strings.Contains(text, `"share_history":`) || text == `{"deleted":true}`)
+func ChangesAccess(e *chat.Entry) bool { return ChangesSetting(e, "open", "share_history", "deleted") }
+
+// ChangesSetting reports whether an entry changes one of the named settings. Fields of the conversation's custom data do not count.
+func ChangesSetting(e *chat.Entry, names ...string) bool {
+	if e.Type != chat.Edit || e.Target != 1 || e.Erased() {
+		return false
+	}
+	var changed map[string]json.RawMessage
+	if json.Unmarshal([]byte(e.Body.Text), &changed) != nil {
+		return true // a false match only costs a read
+	}
+	return slices.ContainsFunc(names, func(name string) bool { return changed[name] != nil })
 }
 
 // addRead adds the result of reading missed entries: the entries after the last known one, and the conversation's latest sequence number at

@@ -11,7 +11,6 @@ import (
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
 )
 
@@ -39,7 +38,6 @@ func forEachView(t *testing.T, test func(*testing.T, *directory, opener)) {
 		t.Run(kind, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				c, d := sessiontest.New(t), &directory{name: "Old"}
-				c.Do(t, fsm.RaiseLevel{To: fsm.LevelMax})
 				c.Room(t, "r", "bob")
 				c.Say(t, "r", 1, "hello")
 				s := New(Deps{Backend: c, Follow: c.Follows.OpenList, People: d.people, Subscriptions: c.Deps().Subscriptions})

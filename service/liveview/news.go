@@ -3,7 +3,6 @@ package liveview
 import (
 	"context"
 	"maps"
-	"strings"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/service/fanout"
@@ -136,5 +135,5 @@ func appendDeparted(keys []string, e *chat.Entry) []string {
 
 // needsReset reports whether an entry may change any number of items.
 func needsReset(e *chat.Entry) bool {
-	return fanout.ChangesAccess(e) || changesSettings(e) && strings.Contains(e.Body.Text, `"retention_ms":`)
+	return fanout.ChangesAccess(e) || fanout.ChangesSetting(e, "retention_ms")
 }
