@@ -94,14 +94,8 @@ func (n *base) startClientServer(ctx context.Context, client net.Listener, feeds
 	deps := &session.Deps{
 		Clock: n.clock, Email: n.mailer != nil, EmailNotices: n.sendsEmailNotices(), Calls: n.cfg.Calls.Enabled(), GuestWrites: limits.guestWrites,
 		Backend: b, Marks: marks, Follow: n.follows.OpenList, Presence: n.present, Typing: n.typing, Verify: n.verifySocket,
-		Registry: session.NewRegistry(), Writes: limits.writes, Sharing: sharing, Node: string(n.self), Logger: n.log,
-		Sender: sender, Meter: n.metrics.Requests("ws"), Tracer: n.tracer, CPU: n.cpu, Shedder: queries.NewShedder(n.cpu, b),
-		Subscriptions: &subscription.Service{
-			Backend: b, Accesses: accesses, Registry: n.sessions, Presence: n.present, Logger: n.log, Clock: n.clock,
-			Tails: func(id chat.ConvID, live bool, moved func()) subscription.Tail {
-				return n.hub.OpenAndRead(id, live, moved)
-			},
-		},
+		Registry: session.NewRegistry(), Subscriptions: n.subscriptions(accesses), Writes: limits.writes, Sharing: sharing, Logger: n.log,
+		Node: string(n.self), Sender: sender, Meter: n.metrics.Requests("ws"), Tracer: n.tracer, CPU: n.cpu, Shedder: queries.NewShedder(n.cpu, b),
 	}
 	n.sender = sender
 	n.startSSO()
@@ -149,6 +143,16 @@ func (n *base) startClientServer(ctx context.Context, client net.Listener, feeds
 	go f.serve(port, conf, n.fatal)
 	n.run("client port", f.stop)
 	return nil
+}
+
+// subscriptions returns the service behind WebSocket subscriptions, event streams, live views and the access checks of calls.
+func (n *base) subscriptions(accesses *subscription.Accesses) *subscription.Service {
+	return &subscription.Service{
+		Backend: backend{n.router}, Accesses: accesses, Registry: n.sessions, Presence: n.present, Logger: n.log, Clock: n.clock,
+		Tails: func(id chat.ConvID, live bool, moved func()) subscription.Tail {
+			return n.hub.OpenAndRead(id, live, moved)
+		},
+	}
 }
 
 // socketsMax returns the limit on WebSocket connections. Live views have a limit of the same size.
