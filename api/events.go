@@ -105,7 +105,8 @@ func (t *stream) fill(on *subscription.Stream) (ended bool, err error) {
 		if e.Type == wire.Error { // always the first event
 			return true, e.Err
 		}
-		if t.add(&e); e.Err != nil {
+		t.add(&e)
+		if e.Err != nil {
 			return true, nil
 		}
 	}

@@ -56,12 +56,13 @@ func TestCustomDataDoesNotResetAView(t *testing.T) {
 				s := New(Deps{Backend: c, People: new(directory).people, Subscriptions: c.Deps().Subscriptions})
 				v, first := mustOpen(t, s, "bob", "")
 				alter := conv.Alter{Conv: "r", Actor: "ann", Device: "d", ClientID: sessiontest.ID(1)}
-				alter.Options.Data, alter.RetentionMS = tt.data, tt.retention
 				resets := tt.retention != 0
 				if resets {
-					alter.Fields = chat.AlterRetention
+					alter.Fields, alter.RetentionMS = chat.AlterRetention, tt.retention
+					c.Must(t, alter)
+				} else {
+					c.Must(t, conv.AlterWithPermissions{Alter: alter, Options: conv.Options{Data: tt.data}})
 				}
-				c.Must(t, alter)
 				if e, ended := settled(t, v); ended || e.Empty() || e.Reset != resets {
 					t.Errorf("the open view got %s, and has ended: %t", e.AppendJSON(nil), ended)
 				}
