@@ -48,7 +48,7 @@ no_race_packages=(./test/... ./bench/... ./fsm/... ./sealed ./web/bundle ./inter
 # of ./node run whole nodes, so they also find many races in those.
 core_packages=(
 	./{api,client/...,node,ws} ./internal/{connlimit,cpubudget,lru,network,ratelimit,readcache,rtt,stall,uring,wake} ./node/{health,membership,peer}
-	./service/{convlist,fanout,overload,presence,queries,session,writes} ./shard/{leaderjob,raftgroup/...,router}
+	./service/{convlist,fanout,overload,presence,queries,session,subscription,writes} ./shard/{leaderjob,raftgroup/...,router}
 )
 # These packages have slow randomized tests. CI runs their short tests, which use few seeds. The extended tier repeats those with the race
 # detector, and runs all tests without it.

@@ -1,5 +1,5 @@
-// Package fanout delivers committed entries in real time from the node that leads a conversation to the client sessions that are
-// subscribed to it. It also distributes read receipts, typing indicators and changes to users' conversation lists.
+// Package fanout delivers committed entries in real time from the node that leads a conversation to the clients that are
+// subscribed to it (package subscription). It also distributes read receipts, typing indicators and changes to users' conversation lists.
 //
 // The [Bus] runs where entries are applied. It takes the events of the Raft groups that this node leads and passes each event to
 // the receivers attached to its conversation: this node's own hub, and the fan-out streams to other nodes.
