@@ -1,9 +1,11 @@
 package calls
 
 import (
+	"log/slog"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/contain"
 	"github.com/chatnode/chatnode/service/calls/media"
 	"github.com/chatnode/chatnode/service/subscription"
 )
@@ -17,9 +19,9 @@ type connection struct {
 }
 
 // run returns when the participant loses access or the peer ends, and closes both. It reports whether the peer was seen connected.
-func (c *connection) run() (wasConnected bool) {
-	defer c.access.Close()
-	defer c.peer.Close()
+func (c *connection) run(log *slog.Logger) (wasConnected bool) {
+	defer contain.Recover(log, contain.Call, func(error) {}) // close has ended the connection by then
+	defer c.close()
 	tick := time.NewTicker(checkEvery)
 	defer tick.Stop()
 	for c.access.Check(time.Now()) == nil {
@@ -32,4 +34,14 @@ func (c *connection) run() (wasConnected bool) {
 		}
 	}
 	return wasConnected
+}
+
+// close ends the media, and releases what a connection has opened so far.
+func (c *connection) close() {
+	if c.peer != nil {
+		c.peer.Close()
+	}
+	if c.access != nil {
+		c.access.Close()
+	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/internal/contain"
 	"github.com/chatnode/chatnode/internal/memlimit"
 	"github.com/chatnode/chatnode/internal/obs"
 	"github.com/chatnode/chatnode/internal/wake"
@@ -117,23 +118,23 @@ func (h *host) connect(ctx context.Context, who *auth.Principal, call *rows.Acti
 	if err := h.users.acquire(who.User, call.Conv); err != nil {
 		return Answer{}, err
 	}
+	c := &connection{user: who.User}
 	defer func() {
-		if err != nil { // otherwise the connection's goroutine releases it
+		if err != nil { // otherwise the connection's goroutine does this
 			h.users.release(who.User, call.Conv)
+			c.close()
 		}
 	}()
-	c := &connection{user: who.User, seatID: call.Seats[seat].ID}
+	defer contain.Recover(h.deps.Logger, contain.Call, func(failure error) { err = failure })
+	c.seatID = call.Seats[seat].ID
 	if c.access, err = h.deps.Subscriptions.WatchAccess(ctx, *who, call.Conv); err != nil {
 		return Answer{}, err
 	}
 	key := hosting{call.Conv, call.ID, call.Epoch}
 	if c.peer, err = process.Connect(ctx, key.name(), seat, string(sdp)); err != nil {
-		c.access.Close()
 		return Answer{}, h.errMedia(err)
 	}
 	if !h.add(key, c) {
-		c.peer.Close()
-		c.access.Close()
 		return Answer{}, errRetired()
 	}
 	return Answer{SDP: c.peer.Answer, Epoch: call.Epoch}, nil
@@ -151,7 +152,7 @@ func (h *host) add(key hosting, c *connection) bool {
 	}
 	h.calls[key] = append(h.calls[key], c)
 	h.running.Go(func() {
-		if wasConnected := c.run(); !wasConnected {
+		if wasConnected := c.run(h.deps.Logger); !wasConnected {
 			h.unconnected.Add(1)
 		}
 		h.users.release(c.user, key.conv)

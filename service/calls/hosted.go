@@ -9,6 +9,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/internal/contain"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/shard/router"
 )
@@ -57,6 +58,7 @@ func (h *host) watch(key hosting) {
 
 // check closes the connections whose seats are no longer in the call's row (C1).
 func (h *host) check(key hosting, connections []*connection) error {
+	defer contain.Recover(h.deps.Logger, contain.Call, func(error) { closeAll(connections) }) // their seats cannot be checked
 	ctx, cancel := context.WithTimeout(h.ctx, h.deps.Backend.RoundTrip().Timeout(roundWait))
 	defer cancel()
 	call, err := router.Ask(ctx, h.deps.Backend, reads.CallQuery{Conv: key.conv, All: true})
@@ -74,6 +76,7 @@ func (h *host) check(key hosting, connections []*connection) error {
 
 // renew reports the seats whose media is connected. The others are freed after [chat.CallSilenceMax].
 func (h *host) renew(key hosting, connections []*connection) error {
+	defer contain.Recover(h.deps.Logger, contain.Call, func(error) { closeAll(connections) })
 	cmd := conv.RenewCall{Conv: key.conv, Call: key.call, Epoch: key.epoch}
 	for _, c := range connections {
 		if c.peer.Connected() && len(cmd.Seats) < chat.CallSeatsMax { // a replaced peer may not have ended yet

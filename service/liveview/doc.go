@@ -11,7 +11,7 @@
 //	V2  The version of a message is a sequence number up to which the item includes all changes.
 //	V3  A room reads with the application's rights. A viewer gets the result only if the message is within the viewer's current membership, and
 //	    only after the viewer's stream has delivered all entries up to its version. A removal therefore arrives before any later change.
-//	V4  A view closes if a read fails. Its client reconnects with its cursor, and so misses nothing.
+//	V4  A view closes if a read fails or its work panics. Its client reconnects with its cursor, and so misses nothing.
 //	V5  A client keeps no outdated name for longer than [copyLife], unless it is offline. The names on the latest page are sent again when a
 //	    view resumes, and rechecked while it is open.
 package liveview

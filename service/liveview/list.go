@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/auth"
+	"github.com/chatnode/chatnode/internal/contain"
 	"github.com/chatnode/chatnode/service/convlist"
 	"github.com/chatnode/chatnode/service/subscription"
 	"github.com/chatnode/chatnode/shard/router"
@@ -75,7 +76,8 @@ func (l *list) cursor() string {
 
 // start subscribes to the list, replacing any earlier subscription. It returns the changes since a sync token, or a reset if there is no token
 // or too much has changed.
-func (l *list) start(ctx context.Context, token string) (Event, error) {
+func (l *list) start(ctx context.Context, token string) (_ Event, err error) {
+	defer contain.Recover(l.s.log(), contain.LiveView, func(failure error) { err = failure })
 	ctx, cancel := context.WithTimeout(ctx, readWait)
 	defer cancel()
 	req := listRequest()
@@ -156,6 +158,7 @@ func (l *list) Push(update wire.Feed) { l.update = &update }
 
 // Next implements [View].
 func (l *list) Next(ctx context.Context) (e Event, ended bool) {
+	defer contain.Recover(l.s.log(), contain.LiveView, func(error) { e, ended = Event{}, true })
 	if _, ended := l.stream.Next(); ended { // its only event is its end
 		return Event{}, true
 	}

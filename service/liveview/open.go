@@ -7,6 +7,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/internal/contain"
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/service/subscription"
 	"github.com/chatnode/chatnode/shard/router"
@@ -44,7 +45,8 @@ func isGone(err error) bool {
 	return code == chat.NotFound || code == chat.Invalid
 }
 
-func (t *timeline) open(ctx context.Context, cursor string, e *Event) error {
+func (t *timeline) open(ctx context.Context, cursor string, e *Event) (err error) {
+	defer contain.Recover(t.s.log(), contain.LiveView, func(failure error) { err = failure })
 	ctx, cancel := context.WithTimeout(ctx, readWait)
 	defer cancel()
 	// The subscription comes first, so that the reads cover everything before its first entry.

@@ -2,6 +2,7 @@ package liveview
 
 import (
 	"context"
+	"log/slog"
 	"sync"
 	"time"
 
@@ -49,6 +50,8 @@ type Service struct {
 func New(deps Deps) *Service {
 	return &Service{deps: deps, people: newPeople(deps.People), rooms: make(map[roomKey]*room)}
 }
+
+func (s *Service) log() *slog.Logger { return s.deps.Subscriptions.Logger }
 
 // Request holds what is needed to open any view.
 type Request struct {

@@ -9,6 +9,7 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/internal/contain"
 	"github.com/chatnode/chatnode/service/queries"
 	"github.com/chatnode/chatnode/service/subscription"
 	"github.com/chatnode/chatnode/wire"
@@ -43,6 +44,7 @@ func (t *timeline) reader() chat.UserID { return queries.ReaderOf(&t.who) }
 
 // Next implements [View].
 func (t *timeline) Next(ctx context.Context) (e Event, ended bool) {
+	defer contain.Recover(t.s.log(), contain.LiveView, func(error) { e, ended = Event{}, true })
 	if err := t.advance(ctx, &e); err != nil {
 		return Event{Reset: isGone(err)}, true // e may be incomplete
 	}
@@ -173,6 +175,8 @@ func (t *timeline) Tick(now time.Time) {
 
 // Close implements [View].
 func (t *timeline) Close(left bool) {
-	t.stream.Close(left)
+	if t.stream != nil { // nil only after a panic
+		t.stream.Close(left)
+	}
 	t.room.leave()
 }

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/fsm/late"
+	"github.com/chatnode/chatnode/internal/contain"
 	"github.com/chatnode/chatnode/internal/retryafter"
 	"github.com/chatnode/chatnode/service/writes"
 	"github.com/chatnode/chatnode/wire"
@@ -21,12 +22,13 @@ func (s *Session) change(req wire.Request, now time.Time) {
 	changes := writes.Changes{Backend: backend, Presence: s.deps.Presence, Pairs: s.deps.Sender.Pairs(), Wait: s.cfg.ProposeWait, Session: s.who.Epoch}
 	changes.UserGroups, changes.Resolver = s.deps.Sender.UserGroups(), s.deps.Sender.ResolverFor(&s.who)
 	done := func(rep *wire.Reply, err error) {
+		defer contain.Recover(s.deps.Logger, contain.Request, s.fail) // the calling goroutine delivers the results of many sessions
 		s.meter().Wrote(time.Since(now))
 		span.End(err)
 		s.mu.Lock()
+		defer s.unlockAndWake()
 		s.writes.inflight--
 		s.answerLocked(ref, rep, err)
-		s.unlockAndWake()
 	}
 	if writes.CheckedConcurrently(req) {
 		s.create(changes, req, now, done)
@@ -47,9 +49,10 @@ func (s *Session) mark(req *wire.MarkRequest) {
 		}
 	}
 	s.deps.Marks.Write(s.who.User, req.Marks, func(err error) {
+		defer contain.Recover(s.deps.Logger, contain.Request, s.fail)
 		s.mu.Lock()
+		defer s.unlockAndWake()
 		s.in.requests--
 		s.answerLocked(req.Ref, &wire.Reply{Type: wire.Marked}, err)
-		s.unlockAndWake()
 	})
 }

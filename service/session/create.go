@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/contain"
 	"github.com/chatnode/chatnode/service/writes"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -44,6 +45,7 @@ func (s *Session) create(changes writes.Changes, req wire.Request, now time.Time
 	defer s.mu.Unlock()
 	s.wg.Go(func() {
 		defer close(proposed)
+		defer contain.Recover(s.deps.Logger, contain.Request, s.fail)
 		members := changes.CheckMembers(req, user)
 		previous.wait(0)
 		changes.ProposeChecked(req, members, user, device, now, done)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/contain"
 	"github.com/chatnode/chatnode/internal/retryafter"
 	"github.com/chatnode/chatnode/service/writes"
 )
@@ -63,6 +64,7 @@ func (s *Session) startCheck(m *writes.Outgoing) {
 	s.writes.holds.earlyChecks++
 	ctx := s.reading().ctx
 	s.wg.Go(func() {
+		defer contain.Recover(s.deps.Logger, contain.Request, s.fail)
 		call.Run(ctx)
 		s.mu.Lock()
 		s.writes.holds.earlyChecks--
@@ -93,19 +95,24 @@ func (s *Session) mayHold(line *pipeline) error {
 // release proposes the waiting sends to one conversation, in order, until none is left. A send stays in the list until it has been
 // proposed, so that a new send queues after it.
 func (s *Session) release(ctx context.Context, line *pipeline) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for len(line.held) > 0 {
-		next := line.held[0]
-		s.mu.Unlock()
+	defer contain.Recover(s.deps.Logger, contain.Request, s.fail)
+	for next := s.nextHeld(line, 0); next != nil; next = s.nextHeld(line, 1) {
 		if s.prepare(ctx, next) {
 			s.deps.Sender.Submit(&next.msg, time.Now().Add(s.cfg.ProposeWait))
 		}
-		s.mu.Lock()
-		line.held = line.held[1:]
+	}
+}
+
+// nextHeld removes the given number of sends from the front of a pipeline, and returns the next one, or nil if none is left.
+func (s *Session) nextHeld(line *pipeline, proposed int) *pending {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if line.held = line.held[proposed:]; len(line.held) > 0 {
+		return line.held[0]
 	}
 	line.held = nil
 	if s.writes.holds.pipelines--; s.writes.holds.pipelines == 0 {
 		s.writes.holds.bytes = 0
 	}
+	return nil
 }

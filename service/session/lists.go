@@ -1,6 +1,7 @@
 package session
 
 import (
+	"github.com/chatnode/chatnode/internal/contain"
 	"github.com/chatnode/chatnode/service/convlist"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -44,6 +45,7 @@ type listClient struct{ s *Session }
 
 // Schedule implements [convlist.Client].
 func (c listClient) Schedule(read func()) bool {
+	defer contain.Recover(c.s.deps.Logger, contain.Subscription, c.s.fail) // the calling goroutine serves many sessions
 	c.s.mu.Lock()
 	defer c.s.mu.Unlock()
 	if c.s.state != live {
@@ -54,4 +56,7 @@ func (c listClient) Schedule(read func()) bool {
 }
 
 // Push implements [convlist.Client].
-func (c listClient) Push(update wire.Feed) { c.s.reply(&wire.Reply{Type: wire.FeedType, Feed: update}) }
+func (c listClient) Push(update wire.Feed) {
+	defer contain.Recover(c.s.deps.Logger, contain.Subscription, c.s.fail) // the caller holds its lock
+	c.s.reply(&wire.Reply{Type: wire.FeedType, Feed: update})
+}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/contain"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/service/presence"
 	"github.com/chatnode/chatnode/service/queries"
@@ -43,12 +44,7 @@ func (s *Session) Left() {
 // watch handles a watch request. It returns the presence of the listed users, and then pushes changes.
 func (s *Session) watch(req *wire.WatchRequest) {
 	s.subs.HearTyping()
-	s.mu.Lock()
-	if s.presence.viewer == nil && s.state == live {
-		s.presence.viewer = s.deps.Presence.View(s.who.User, queries.Knows(s.deps.Backend), s.deps.Sharing.StillVisible, s.pushPresence)
-	}
-	v := s.presence.viewer
-	s.mu.Unlock()
+	v := s.viewer()
 	if v == nil {
 		return // the session is closing
 	}
@@ -77,6 +73,16 @@ func (s *Session) watch(req *wire.WatchRequest) {
 	}
 }
 
+// viewer returns the receiver of other users' presence, creating it on first use. It returns nil if the session began to close before that.
+func (s *Session) viewer() *presence.Viewer {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.presence.viewer == nil && s.state == live {
+		s.presence.viewer = s.deps.Presence.View(s.who.User, queries.Knows(s.deps.Backend), s.deps.Sharing.StillVisible, s.pushPresence)
+	}
+	return s.presence.viewer
+}
+
 // typingEvery is the minimum interval between two typing indicators of a session. It is shorter than the interval that clients
 // use, so that an indicator that arrives slightly early is not dropped.
 const typingEvery = 2500 * time.Millisecond
@@ -84,15 +90,7 @@ const typingEvery = 2500 * time.Millisecond
 // typing forwards the user's typing indicator to the other members.
 func (s *Session) typing(req *wire.TypingRequest) {
 	s.subs.HearTyping()
-	s.mu.Lock()
-	now := mono.Now()
-	tell := now-s.presence.typedAt > int64(typingEvery)
-	if tell {
-		s.presence.typedAt = now
-		s.expectMessage(req.Conv)
-	}
-	s.mu.Unlock()
-	if tell && !s.presence.member.Hidden() && !s.deps.CPU.Overloaded() {
+	if s.typingDue(req.Conv) && !s.presence.member.Hidden() && !s.deps.CPU.Overloaded() {
 		s.deps.Typing(req.Conv, s.who.User)
 	}
 	if req.Ref != 0 {
@@ -100,8 +98,22 @@ func (s *Session) typing(req *wire.TypingRequest) {
 	}
 }
 
+// typingDue reports whether a typing indicator is forwarded now, and then prepares for the message.
+func (s *Session) typingDue(id chat.ConvID) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	now := mono.Now()
+	due := now-s.presence.typedAt > int64(typingEvery)
+	if due {
+		s.presence.typedAt = now
+		s.expectMessage(id)
+	}
+	return due
+}
+
 // pushPresence sends presence changes to the client, and reports whether it did.
 func (s *Session) pushPresence(users []wire.Presence) bool {
+	defer contain.Recover(s.deps.Logger, contain.Subscription, s.fail) // the calling goroutine serves many sessions
 	s.mu.Lock()
 	if s.backedUp() || s.state != live {
 		s.mu.Unlock()

@@ -39,8 +39,8 @@ func (s *Session) enqueueRequest(req wire.Request, level wire.Level, fetch fetch
 	ref := req.Head().Ref
 	s.mu.Lock()
 	if s.in.requests >= s.cfg.RequestsMax || s.state != live {
-		s.refuseLocked(ref, s.tooManyRequests())
-		s.unlockAndWake()
+		s.mu.Unlock()
+		s.refuse(ref, s.tooManyRequests())
 		return false
 	}
 	defer s.mu.Unlock()
@@ -62,16 +62,18 @@ func (s *Session) answer(req wire.Request, fetch fetcher, l *readQueue, at readS
 	defer cancel()
 	place := s.acquireSlot(l)
 	rep, err := fetch(ctx)
-	s.mu.Lock()
-	if !place.reacquire() && err == nil {
-		s.enqueueRead(l, func() { s.answer(req, fetch, l, at) })
-		s.mu.Unlock()
-		return
-	}
-	s.in.requests--
-	s.answerLocked(req.Head().Ref, rep, err)
-	s.unlockAndWake()
-	if req, ok := req.(*wire.FeedRequest); ok && err == nil {
+	answered := func() bool {
+		s.mu.Lock()
+		defer s.unlockAndWake()
+		if !place.reacquire() && err == nil {
+			s.enqueueRead(l, func() { s.answer(req, fetch, l, at) })
+			return false
+		}
+		s.in.requests--
+		s.answerLocked(req.Head().Ref, rep, err)
+		return true
+	}()
+	if req, ok := req.(*wire.FeedRequest); ok && answered && err == nil {
 		s.lists.Follow(req, rep.Feed.Token)
 	}
 }

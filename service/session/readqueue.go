@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/chatnode/chatnode/internal/contain"
 	"github.com/chatnode/chatnode/internal/stack"
 )
 
@@ -32,6 +33,8 @@ func (s *Session) reading() *readQueues {
 	}
 	return s.reads
 }
+
+func (r *readQueues) forSubscriptions(q *readQueue) bool { return q == &r.subscribe || q == &r.retry }
 
 // end discards the queued reads and cancels the running ones.
 func (r *readQueues) end() {
@@ -66,7 +69,7 @@ func (s *Session) enqueueRead(q *readQueue, job func()) {
 // readersMax returns a queue's limit on concurrent reads. A reconnecting client opens hundreds of subscriptions, so their limit grows with
 // the distance to the nodes. CatchUpBytes bounds their pages, whereas the larger results of requests need a [readSlot].
 func (s *Session) readersMax(q *readQueue) int {
-	if q == &s.reads.subscribe || q == &s.reads.retry {
+	if s.reads.forSubscriptions(q) {
 		return s.cfg.ReadersMax * s.deps.Backend.RoundTrip().Overlap()
 	}
 	return s.cfg.ReadersMax
@@ -82,24 +85,33 @@ func (s *Session) startWorker(q *readQueue) {
 
 // runWorker runs jobs until none is left. Before each job, it waits for space in the output queue.
 func (s *Session) runWorker(q *readQueue) {
+	kind := contain.Request
+	if s.reads.forSubscriptions(q) {
+		kind = contain.Subscription
+	}
+	defer contain.Recover(s.deps.Logger, kind, s.fail)
 	stack.Grow()
-	for {
-		s.mu.Lock()
-		s.awaitRoom()
-		if len(q.jobs) == 0 || q.running > s.readersMax(q) || s.state >= ending {
-			q.running--
-			s.mu.Unlock()
-			return
-		}
-		job := q.jobs[0]
-		q.jobs[0] = nil
-		if q.jobs = q.jobs[1:]; len(q.jobs) == 0 {
-			q.jobs = nil
-		}
-		s.startWorker(q) // the limit may have grown
-		s.mu.Unlock()
+	for job := s.nextJob(q); job != nil; job = s.nextJob(q) {
 		job()
 	}
+}
+
+// nextJob returns nil if the calling worker must stop.
+func (s *Session) nextJob(q *readQueue) func() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.awaitRoom()
+	if len(q.jobs) == 0 || q.running > s.readersMax(q) || s.state >= ending {
+		q.running--
+		return nil
+	}
+	job := q.jobs[0]
+	q.jobs[0] = nil
+	if q.jobs = q.jobs[1:]; len(q.jobs) == 0 {
+		q.jobs = nil
+	}
+	s.startWorker(q) // the limit may have grown
+	return job
 }
 
 // awaitRoom blocks until the output queue is below its limit, and reports whether it had to wait. The caller holds s.mu.
@@ -141,6 +153,7 @@ func (s *Session) acquireSlot(q *readQueue) *readSlot {
 }
 
 func (p *readSlot) release() {
+	defer contain.Recover(p.s.deps.Logger, contain.Request, p.s.fail)
 	p.s.mu.Lock()
 	defer p.s.mu.Unlock()
 	if p.done {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/contain"
 	"github.com/chatnode/chatnode/internal/retryafter"
 	"github.com/chatnode/chatnode/internal/trace"
 	"github.com/chatnode/chatnode/service/authz"
@@ -171,6 +172,7 @@ func (s *Session) Ended() *Ending {
 // Tick enforces the session's timeouts. It ends the session if hello is overdue, the token has expired, or the client has
 // stopped reading.
 func (s *Session) Tick(now time.Time) {
+	clusterNow := s.deps.Clock.At(now)
 	s.mu.Lock()
 	code, msg := chat.OK, ""
 	if !s.out.awake || s.out.progress != s.out.seenProgress {
@@ -179,7 +181,7 @@ func (s *Session) Tick(now time.Time) {
 	switch {
 	case s.state == fresh && now.Sub(s.in.began) > s.cfg.HelloWait:
 		code, msg = chat.Timeout, "the client did not send a hello frame within "+s.cfg.HelloWait.String()
-	case s.state == live && !s.who.Holds(s.deps.Clock.At(now)):
+	case s.state == live && !s.who.Holds(clusterNow):
 		code, msg = chat.Unauthenticated, subscription.ExpiredMessage
 	case s.state == live && now.Sub(s.out.seenAt) > s.cfg.StallMax:
 		code, msg = chat.SlowReader, "the client has not read from the connection for "+s.cfg.StallMax.String()
@@ -215,6 +217,7 @@ var sendRequestPool = sync.Pool{New: func() any { return new(wire.SendRequest) }
 // Receive blocks while the output queue is full, which applies backpressure to a client that is not reading. The argument `now` is the
 // arrival time of the frame; requests that had to wait use the time at which the wait ended.
 func (s *Session) Receive(frame []byte, now time.Time) {
+	defer contain.Recover(s.deps.Logger, contain.Request, s.fail)
 	text := unsafe.String(unsafe.SliceData(frame), len(frame)) // decoded strings share this memory
 	send := sendRequestPool.Get().(*wire.SendRequest)
 	defer func() {
@@ -330,24 +333,22 @@ func (s *Session) handle(req wire.Request, st state, now time.Time) {
 // RefuseFrame responds with an error to a frame that cannot be decoded. It ends the session after BadFramesMax such frames.
 func (s *Session) RefuseFrame(err error, now time.Time) {
 	s.mu.Lock()
+	defer s.unlockAndWake()
 	if s.state >= ending {
-		s.mu.Unlock()
 		return
 	}
 	s.refuseLocked(0, err)
-	s.in.badFrames++
-	out := s.in.badFrames >= s.cfg.BadFramesMax
-	s.unlockAndWake()
-	if out {
-		s.End(chat.Invalid, fmt.Sprintf("closing the connection after %d frames that were not valid JSON", s.cfg.BadFramesMax), 0, now)
+	if s.in.badFrames++; s.in.badFrames >= s.cfg.BadFramesMax {
+		msg := fmt.Sprintf("closing the connection after %d frames that were not valid JSON", s.cfg.BadFramesMax)
+		s.endLocked(Ending{Code: chat.Invalid, Message: msg, At: now})
 	}
 }
 
 // refuse queues an error response to the request whose reference number is `ref`.
 func (s *Session) refuse(ref uint64, err error) {
 	s.mu.Lock()
+	defer s.unlockAndWake()
 	s.refuseLocked(ref, err)
-	s.unlockAndWake()
 }
 
 func (s *Session) refuseLocked(ref uint64, err error) {
@@ -366,8 +367,8 @@ func (s *Session) refuseLocked(ref uint64, err error) {
 
 func (s *Session) reply(r *wire.Reply) {
 	s.mu.Lock()
+	defer s.unlockAndWake()
 	s.answerLocked(r.Ref, r, nil)
-	s.unlockAndWake()
 }
 
 // answerLocked queues the response to the request whose reference number is `ref`. The response is `err` if that is not nil, and otherwise

@@ -139,9 +139,13 @@ func (s *Sender) EarlyVerdict(m *Outgoing) *PendingVerdict {
 
 // Run calls the webhook and waits for its decision. Call it exactly once.
 func (p *PendingVerdict) Run(ctx context.Context) {
+	defer close(p.finished)
+	p.err = errNoVerdict
 	p.decision, p.err = decide(ctx, p.webhook, p.candidate)
-	close(p.finished)
 }
+
+// errNoVerdict is the result of a call that has panicked. Its message must neither pass unchecked nor wait forever.
+var errNoVerdict = chat.E("send", chat.Internal, "", nil)
 
 // applyVerdict waits for the webhook's decision, and changes the message accordingly.
 func (s *Sender) applyVerdict(ctx context.Context, m *Outgoing) (err error) {
