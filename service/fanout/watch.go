@@ -86,8 +86,8 @@ func (w *Watch) Next(after, since chat.Seq, user chat.UserID, bytesMax int) (run
 		if e.seq != after+chat.Seq(n)+1 { // a skip comes first
 			break
 		}
-		hidden := run.reader.lacksTarget(e)
-		unusable := hidden && run.reader.currentOnly || typed && e.typed == nil
+		mayBeHidden := run.reader.currentOnly && run.reader.lacksTarget(e)
+		unusable := mayBeHidden || typed && e.typed == nil
 		if e.closes && e.seq > since || unusable {
 			ok = n > 0
 			break

@@ -47,7 +47,8 @@ func (b *subscription) moved() {
 
 // markReady adds a subscription to the list of subscriptions that may have new entries for [Set.Deliver]. The caller holds the client's lock.
 func (s *Set) markReady(b *subscription) {
-	if b.closed || b.listed || b.reading || !b.open || s.stopped {
+	active := b.open && !b.closed && !s.stopped
+	if !active || b.listed || b.reading {
 		return
 	}
 	b.listed = true
