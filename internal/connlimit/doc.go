@@ -1,5 +1,5 @@
 // Package connlimit limits the number of connections on a port, so that clients cannot exhaust the file descriptors that storage
-// and peer connections need. A seat is one unit of that limit.
+// and peer connections need. A seat is one unit of that limit. [Users] limits the connections of each user.
 //
 // Invariants:
 //

@@ -45,3 +45,12 @@ func (l *Listener) Admit(r *http.Request, always bool) bool {
 	l.report()
 	return false
 }
+
+// ConnOf returns the connection of a request, below TLS. It returns nil unless the server was configured with [Listener.Bound].
+func ConnOf(r *http.Request) net.Conn {
+	c, _ := r.Context().Value(connKey{}).(*Conn)
+	if c == nil {
+		return nil
+	}
+	return c.exposed()
+}

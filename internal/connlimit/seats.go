@@ -267,6 +267,31 @@ func CloseIfVanished(c net.Conn, timeout time.Duration) {
 	}
 }
 
+// UnsentBytesMax is the limit that [LimitUnsent] sets.
+const UnsentBytesMax = 32 << 10
+
+// LimitUnsent makes writes wait while the kernel has [UnsentBytesMax] that it cannot send yet. It would otherwise keep megabytes for
+// a client that does not read, which count toward a container's memory limit. Data in flight is not limited, so a distant client is no
+// slower. It has an effect only on Linux.
+func LimitUnsent(c net.Conn) {
+	if own := below(c); own != nil {
+		if tcp, ok := own.Conn.(*net.TCPConn); ok {
+			setUnsentMax(tcp, UnsentBytesMax)
+		}
+	}
+}
+
+// Abort resets the connection of a client that does not read, so that the kernel discards what it still holds for it.
+func Abort(c net.Conn) {
+	if secure, ok := c.(interface{ NetConn() net.Conn }); ok {
+		c = secure.NetConn() // TLS would wait to say goodbye
+	}
+	if tcp, ok := c.(interface{ SetLinger(sec int) error }); ok {
+		_ = tcp.SetLinger(0) // it may be closed already
+	}
+	_ = c.Close()
+}
+
 // below unwraps c to the underlying [Conn]. It returns nil if there is none.
 func below(c net.Conn) *Conn {
 	for {

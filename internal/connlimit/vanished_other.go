@@ -8,3 +8,5 @@ import (
 )
 
 func setAckTimeout(*net.TCPConn, time.Duration) {}
+
+func setUnsentMax(*net.TCPConn, int) {}
