@@ -15,6 +15,8 @@ import (
 	"errors"
 	"sync"
 	"time"
+
+	"github.com/chatnode/chatnode/internal/contain"
 )
 
 const (
@@ -179,7 +181,11 @@ func (c *Cache[K, V]) fill(ctx context.Context, f *flight, keys []K, entries map
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), fetchTimeout)
 	defer cancel()
 	defer context.AfterFunc(c.closed, cancel)()
-	values, err := fetch(ctx, keys)
+	var values []V
+	var err error
+	if failure := contain.Do(nil, contain.Request, func() { values, err = fetch(ctx, keys) }); failure != nil {
+		err = failure
+	}
 
 	c.mu.Lock()
 	defer c.mu.Unlock()
