@@ -16,7 +16,7 @@ import (
 // read returns the request body as UTF-8.
 func (s *Server) read(c *call) (b []byte, err error) {
 	if full := c.transfer(func() {
-		b, err = io.ReadAll(http.MaxBytesReader(c.Response().Writer, c.Request().Body, s.cfg.BodyBytesMax))
+		b, err = io.ReadAll(http.MaxBytesReader(netWriter(c), c.Request().Body, s.cfg.BodyBytesMax))
 	}); full != nil {
 		return nil, full
 	}

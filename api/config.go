@@ -18,7 +18,7 @@ type Config struct {
 	RequestsMax  int           // in work at once
 	WaitersMax   int           // long polls that wait at once
 	LiveViewsMax int           // open at once
-	TransfersMax int           // at once of bodies that come and of large answers that go
+	TransfersMax int           // request bodies that are being received at once
 }
 
 // DefaultConfig returns the limits that are documented in docs/reference/limits.md.

@@ -13,4 +13,5 @@
 //	H4  The OpenAPI document matches the served API. Tests validate every request and response against it.
 //	H5  A request does not occupy a work slot while it waits for its client (to send the body or read the response) or
 //	    while it is in a long poll.
+//	H6  A response that its client does not read counts against the budget for slow readers (package backlog).
 package api

@@ -22,6 +22,9 @@ const (
 	eventsRestart = 2 * time.Second  // the default reconnection delay for clients
 )
 
+// eventsBufferKept is the largest buffer that a stream keeps between writes, when it does not count against the budget for slow readers.
+const eventsBufferKept = 8 << 10
+
 // stream writes server-sent events to an HTTP response.
 type stream struct {
 	out   *http.ResponseController
@@ -164,7 +167,12 @@ func escapeLineBreaks(events []byte) []byte {
 
 // flush writes the buffer to the client, with a deadline of eventsWait.
 func (t *stream) flush() error {
-	defer t.buf.Reset()
+	defer func() {
+		t.buf.Reset()
+		if t.buf.Cap() > eventsBufferKept {
+			t.buf = bytes.Buffer{}
+		}
+	}()
 	_ = t.out.SetWriteDeadline(time.Now().Add(eventsWait)) // see limitWriting for why the error is ignored
 	if _, err := t.w.Write(escapeLineBreaks(t.buf.Bytes())); err != nil {
 		return err

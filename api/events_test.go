@@ -189,7 +189,7 @@ func TestEvents(t *testing.T) {
 		t.Errorf("and then %+v", e)
 	}
 	new.upTo(502, 504)
-	s.Drain(time.Minute)
+	s.Drain(time.Second)
 	if e, _ := new.next(); e.name != "bye" || e.data["code"] != "shutting_down" || e.retry == "" {
 		t.Errorf("a node that stops sends %+v", e)
 	}

@@ -11,21 +11,8 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/ratelimit"
 	"github.com/chatnode/chatnode/internal/retryafter"
+	"github.com/chatnode/chatnode/service/authz"
 )
-
-// answerBytesFree is the size of the largest response that does not count against the limit on concurrent transfers (requests that wait for
-// the client's network). The socket buffers about this much without waiting for the client.
-const answerBytesFree = 64 << 10
-
-// limitWriting sets a write deadline, which aborts a response that the client does not read. Each request on a connection gets
-// a new deadline.
-func (s *Server) limitWriting(next echo.HandlerFunc) echo.HandlerFunc {
-	return func(c echo.Context) error {
-		// The only possible error is that the connection does not support deadlines, as in tests.
-		_ = http.NewResponseController(c.Response().Writer).SetWriteDeadline(time.Now().Add(s.cfg.RequestWait))
-		return next(c)
-	}
-}
 
 // admit rejects a request whose connection exceeds the connection limit. It uses short deadlines, because other connections may
 // be waiting to be rejected too.
@@ -83,15 +70,15 @@ func (c *call) releaseSlot() {
 	}
 }
 
-// transfer runs fn, which waits for the client. While fn runs, the request counts against the limit on concurrent transfers instead of the
-// general limit on concurrent requests. Slow clients thus delay only other transfers, not ordinary requests (invariant H5).
+// transfer runs fn, which waits for the request body. While fn runs, the request counts against the limit on concurrent transfers
+// instead of the general limit on concurrent requests. Slow clients thus delay only other transfers (invariant H5).
 func (c *call) transfer(fn func()) error {
 	c.releaseSlot()
 	select {
 	case c.s.transfers <- struct{}{}:
 		defer func() { <-c.s.transfers }()
 	default:
-		return busy(cap(c.s.transfers), "transfers of large requests and responses")
+		return busy(cap(c.s.transfers), "transfers of request bodies")
 	}
 	fn()
 	return nil
@@ -103,6 +90,11 @@ func (c *call) waiting(what string, wait func() error) error {
 	if c.query.err != nil {
 		return c.query.err
 	}
+	owner := authz.ConnectionOwner(&c.who)
+	if err := c.s.deps.Users.Acquire(owner); err != nil {
+		return err
+	}
+	defer c.s.deps.Users.Release(owner)
 	select {
 	case c.s.waiters <- struct{}{}:
 		defer func() { <-c.s.waiters }()

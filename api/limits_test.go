@@ -8,6 +8,7 @@ import (
 	"net/http/httptest"
 	"runtime"
 	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -15,6 +16,7 @@ import (
 	"github.com/labstack/echo/v4"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/backlog"
 )
 
 // slow is a client that takes its answer when it is let go on.
@@ -22,10 +24,11 @@ type slow struct {
 	*httptest.ResponseRecorder
 	writes chan struct{} // closed when the answer comes
 	goOn   chan struct{}
+	once   sync.Once
 }
 
 func (s *slow) Write(b []byte) (int, error) {
-	close(s.writes)
+	s.once.Do(func() { close(s.writes) })
 	<-s.goOn
 	return s.ResponseRecorder.Write(b)
 }
@@ -38,7 +41,7 @@ func (c *caller) request(method, path string, body io.Reader) *http.Request {
 	return r
 }
 
-// sayLarge fills a page of room beyond what is written without a place.
+// sayLarge fills a page of room with a large message.
 func (c *caller) sayLarge() {
 	c.do("POST", "/v1/conversations/room/messages", `{"text":"`+strings.Repeat("x", chat.TextRunesMax)+`"}`).want(c.t, 201, "")
 }
@@ -78,14 +81,13 @@ func TestSlowBodiesHoldNobodyUp(t *testing.T) {
 	ann.do("POST", roomMessages, `{"text":"x"}`).want(t, 201, "")
 }
 
-// TestSlowReadersHoldNobodyUp: an answer that is not taken takes a place from other
-// large ones at most.
+// TestSlowReadersHoldNobodyUp: an answer that is not taken delays neither other reads nor sends.
 func TestSlowReadersHoldNobodyUp(t *testing.T) {
 	s, _, token := newServer(t, func(c *Config) { c.RequestsMax, c.TransfersMax = 1, 1 })
 	ann := newCaller(t, s, token("ann"))
 	ann.do("POST", "/v1/conversations", group).want(t, 201, "")
 	ann.sayLarge()
-	w := &slow{httptest.NewRecorder(), make(chan struct{}), make(chan struct{})}
+	w := &slow{ResponseRecorder: httptest.NewRecorder(), writes: make(chan struct{}), goOn: make(chan struct{})}
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
@@ -93,7 +95,8 @@ func TestSlowReadersHoldNobodyUp(t *testing.T) {
 	}()
 	<-w.writes
 	ann.do("GET", "/v1/conversations/room", "").want(t, 200, "")
-	ann.do("GET", roomEntries, "").want(t, 503, chat.Busy)
+	ann.do("GET", roomEntries, "").want(t, 200, "")
+	ann.do("POST", roomMessages, `{"text":"x"}`).want(t, 201, "")
 	close(w.goOn)
 	<-done
 	ann.do("GET", roomEntries, "").want(t, 200, "")
@@ -170,10 +173,11 @@ func (s *Server) open(readTimeout time.Duration) (client net.Conn, closeAll func
 }
 
 // TestAnswersThatNobodyTakesEnd: a client that stays and reads nothing keeps its
-// connection, and its place, for a while only.
+// connection, and its memory, for a while only.
 func TestAnswersThatNobodyTakesEnd(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s, _, token := newServer(t, func(c *Config) { c.TransfersMax = 1 })
+		s, _, token := newServer(t, nil)
+		s.deps.Backlogs = backlog.New(1<<20, s.deps.Logger)
 		ann := newCaller(t, s, token("ann"))
 		ann.do("POST", "/v1/conversations", group).want(t, 201, "")
 		ann.sayLarge()
@@ -181,9 +185,11 @@ func TestAnswersThatNobodyTakesEnd(t *testing.T) {
 		defer closeAll()
 		fmt.Fprintf(client, "GET %s HTTP/1.1\r\nHost: node\r\nAuthorization: Bearer %s\r\n\r\n", roomEntries, ann.token)
 		synctest.Wait()
-		ann.do("GET", roomEntries, "").want(t, 503, chat.Busy)
+		held := s.deps.Backlogs.Stats().Bytes
 		<-time.After(s.cfg.RequestWait + time.Second)
-		ann.do("GET", roomEntries, "").want(t, 200, "")
+		if left := s.deps.Backlogs.Stats().Bytes; held < chat.TextRunesMax || left != 0 {
+			t.Errorf("the answer held %d bytes, and %d after its time", held, left)
+		}
 		if b, err := io.ReadAll(client); err != nil || len(b) > chat.TextRunesMax {
 			t.Errorf("read %d bytes, %v, want the connection closed before", len(b), err)
 		}

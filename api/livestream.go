@@ -3,15 +3,21 @@ package api
 import (
 	"bytes"
 	"context"
+	"errors"
 	"net"
 	"net/http"
 	"runtime"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/backlog"
 	"github.com/chatnode/chatnode/internal/connlimit"
+	"github.com/chatnode/chatnode/internal/contain"
+	"github.com/chatnode/chatnode/service/authz"
 	"github.com/chatnode/chatnode/service/liveview"
+	"github.com/chatnode/chatnode/service/queries"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -26,7 +32,13 @@ type liveStream struct {
 	out  net.Conn
 	tick *time.Timer
 
+	owner   chat.UserID     // see [authz.ConnectionOwner]
+	turn    context.Context // see [Server.drainTurn]
+	unwatch func() bool     // stops waiting for that turn
+	backlog backlog.Reader
+
 	wroteAt time.Time // accessed only by the goroutine that owns the view
+	stalled bool      // likewise; the stream has been closed as a slow reader
 
 	mu      sync.Mutex // guards the following fields
 	running bool       // a goroutine owns the view, or the stream has ended
@@ -35,11 +47,16 @@ type liveStream struct {
 	left    bool // the client has disconnected
 }
 
+// closingWait is the time for a stream's last write during a shutdown.
+const closingWait = time.Second
+
 // liveStreams is the set of open streams.
 type liveStreams struct {
 	mu   sync.Mutex               // guards all; a stream's lock may be acquired while it is held
 	all  map[*liveStream]net.Conn // the connection is nil while the view is being opened
 	open sync.WaitGroup
+
+	closing atomic.Bool // writes no longer wait for their clients
 }
 
 // add returns false if there are `most` streams already.
@@ -70,13 +87,8 @@ func (l *liveStreams) remove(t *liveStream) {
 	l.open.Done()
 }
 
-func (l *liveStreams) wakeAll() {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	for t := range l.all {
-		t.wake()
-	}
-}
+// Waiters returns the number of open event streams and long polls.
+func (s *Server) Waiters() int { return len(s.waiters) }
 
 // LiveViews returns the number of open live views.
 func (s *Server) LiveViews() int {
@@ -87,6 +99,8 @@ func (s *Server) LiveViews() int {
 
 // CloseLiveViews disconnects the live views that [Server.Drain] has not ended yet, and waits for them.
 func (s *Server) CloseLiveViews() {
+	s.streams.closing.Store(true)
+	s.Drain(0)
 	s.streams.mu.Lock()
 	for _, out := range s.streams.all {
 		if out != nil {
@@ -97,25 +111,25 @@ func (s *Server) CloseLiveViews() {
 	s.streams.open.Wait()
 }
 
+// viewOpener opens a view that calls `wake` when it has changed.
+type viewOpener func(wake func()) (liveview.View, liveview.Event, error)
+
 // streamView responds with the events of the view that `open` returns. A nil view has only its first event.
-func (s *Server) streamView(c *call, open func(wake func()) (liveview.View, liveview.Event, error)) error {
+func (s *Server) streamView(c *call, open viewOpener) error {
 	if c.query.err != nil {
 		return c.query.err
 	}
-	if s.isDraining() {
-		return s.drained()
+	t := &liveStream{s: s, running: true, owner: authz.ConnectionOwner(&c.who), turn: s.drainTurn()}
+	if err := t.admit(); err != nil {
+		return err
 	}
-	t := &liveStream{s: s, running: true}
-	if !s.streams.add(t, s.cfg.LiveViewsMax) {
-		return busy(s.cfg.LiveViewsMax, "live views")
-	}
-	view, first, err := open(t.wake)
+	first, err := t.open(c.ctx(), open)
 	if err != nil {
-		s.streams.remove(t)
+		t.leave()
 		return ended(c.ctx(), err)
 	}
 	c.releaseSlot() // a slow client must not hold it
-	t.view = view
+	t.unwatch = context.AfterFunc(t.turn, t.wake)
 	t.tick = time.AfterFunc(eventsRest, func() { t.signal(&t.tickDue) })
 	conn, _, err := http.NewResponseController(c.Response().Writer).Hijack()
 	if err != nil {
@@ -123,12 +137,43 @@ func (s *Server) streamView(c *call, open func(wake func()) (liveview.View, live
 		return chat.E("live", chat.Internal, "", err)
 	}
 	t.takeOver(conn)
-	if t.write(appendEvent(s.responseHead(c.Response().Header()), &first)) != nil || view == nil {
+	defer contain.Recover(s.deps.Logger, contain.LiveView, func(error) { t.close() })
+	if t.write(appendEvent(s.responseHead(c.Response().Header()), &first)) != nil || t.view == nil {
 		t.close()
 	} else {
 		go t.run()
 	}
 	return nil
+}
+
+// admit counts the stream against the limits, until [liveStream.leave].
+func (t *liveStream) admit() error {
+	s := t.s
+	if t.turn.Err() != nil {
+		return s.drained()
+	}
+	if err := s.deps.Users.Acquire(t.owner); err != nil {
+		return err
+	}
+	if !s.streams.add(t, s.cfg.LiveViewsMax) {
+		s.deps.Users.Release(t.owner)
+		return busy(s.cfg.LiveViewsMax, "live views")
+	}
+	return nil
+}
+
+func (t *liveStream) leave() {
+	t.s.deps.Users.Release(t.owner)
+	t.s.streams.remove(t)
+}
+
+// open opens the stream's view, and returns its first event.
+func (t *liveStream) open(ctx context.Context, open viewOpener) (first liveview.Event, err error) {
+	defer contain.Recover(t.s.deps.Logger, contain.LiveView, func(failure error) { err = failure })
+	return queries.ReadInTurn(ctx, t.s.deps.Shedder, func(context.Context) (first liveview.Event, err error) {
+		t.view, first, err = open(t.wake)
+		return first, err
+	})
 }
 
 // responseHead returns everything before the first event of a response that ends with its connection.
@@ -146,6 +191,8 @@ func (s *Server) responseHead(h http.Header) []byte {
 func (t *liveStream) takeOver(conn net.Conn) {
 	t.s.streams.connect(t, conn)
 	connlimit.CloseIfVanished(conn, eventsWait) // the keepalives give the client something to acknowledge
+	connlimit.LimitUnsent(conn)
+	t.backlog.Init(t.s.deps.Backlogs, conn)
 	t.s.streams.open.Go(func() {
 		var ignored [1]byte
 		_, _ = conn.Read(ignored[:]) // a client sends nothing more, so any result ends the stream
@@ -168,9 +215,18 @@ func (t *liveStream) signal(flag *bool) {
 
 var eventBuffers = sync.Pool{New: func() any { return new(bytes.Buffer) }}
 
+// recycle keeps only small buffers, because the budget for slow readers counts the size of an event and not that of its buffer.
+func recycle(buf *bytes.Buffer) {
+	if buf.Cap() <= backlog.PieceBytes {
+		buf.Reset()
+		eventBuffers.Put(buf)
+	}
+}
+
 // run sends events until there is nothing to do. The caller has set t.running.
 func (t *liveStream) run() {
 	growStack()
+	defer contain.Recover(t.s.deps.Logger, contain.LiveView, func(error) { t.close() })
 	for {
 		t.mu.Lock()
 		tickDue, left := t.tickDue, t.left
@@ -200,7 +256,7 @@ func growStack() {
 
 // step sends the next event, if any. It returns false if the stream has ended.
 func (t *liveStream) step(tickDue bool) bool {
-	if t.s.isDraining() {
+	if t.turn.Err() != nil {
 		_, _, wait := wire.Explain(t.s.drained())
 		_ = t.write(append(appendRetry(nil, wait), '\n')) // the stream ends either way
 		return false
@@ -210,8 +266,7 @@ func (t *liveStream) step(tickDue bool) bool {
 	}
 	e, ended := t.view.Next(context.Background())
 	buf := eventBuffers.Get().(*bytes.Buffer)
-	defer eventBuffers.Put(buf)
-	buf.Reset()
+	defer recycle(buf)
 	if !e.Empty() {
 		buf.Write(appendEvent(buf.AvailableBuffer(), &e))
 	} else if tickDue && time.Since(t.wroteAt) >= eventsRest {
@@ -229,26 +284,36 @@ func (t *liveStream) step(tickDue bool) bool {
 func (t *liveStream) write(b []byte) error {
 	t.wroteAt = time.Now()
 	_ = t.out.SetWriteDeadline(t.wroteAt.Add(eventsWait)) // if the connection is closed, the write fails too
-	_, err := t.out.Write(escapeLineBreaks(b))
+	if t.s.streams.closing.Load() {                       // only now, because the line above may have replaced the deadline of CloseLiveViews
+		_ = t.out.SetWriteDeadline(t.wroteAt.Add(closingWait))
+	}
+	_, err := t.backlog.Write(t.out, escapeLineBreaks(b), nil)
+	if errors.Is(err, backlog.ErrClosed) {
+		t.stalled = true
+	}
 	return err
 }
 
 // close ends the stream. t.running stays set, so nothing runs afterward.
 func (t *liveStream) close() {
-	t.release()       // first, because the reader would mistake the closing for the client's
+	t.release() // first, because the reader would mistake the closing for the client's
+	if t.stalled {
+		connlimit.Abort(t.out)
+	}
 	_ = t.out.Close() // the client may have closed it
 }
 
 // release frees everything except the connection.
 func (t *liveStream) release() {
 	t.tick.Stop()
+	t.unwatch()
 	t.mu.Lock()
 	left := t.left
 	t.mu.Unlock()
 	if t.view != nil {
-		t.view.Close(left)
+		_ = contain.Do(t.s.deps.Logger, contain.LiveView, func() { t.view.Close(left) }) // the stream ends either way
 	}
-	t.s.streams.remove(t)
+	t.leave()
 }
 
 // appendEvent appends an event whose ID is its cursor, so that a standard client resumes without help.

@@ -23,7 +23,7 @@ func timed[T any](c *call, read func(context.Context) (T, error)) (v T, err erro
 	ctx, cancel := context.WithTimeout(c.ctx(), c.s.cfg.ReadWait)
 	defer cancel()
 	if c.query.Has("wait") { // a long poll is a delivery
-		v, err = read(ctx)
+		v, err = queries.ReadInTurn(ctx, c.s.deps.Shedder, read)
 	} else {
 		v, err = queries.ReadOrShed(ctx, c.s.deps.Shedder, read)
 	}

@@ -66,7 +66,7 @@ func (n *base) startClientServer(ctx context.Context, client net.Listener, feeds
 	})
 	n.onStop("fan-out hub", n.hub.Close)
 
-	limits, err := n.cfg.rates()
+	limits, err := n.clientLimits()
 	if err != nil {
 		return err
 	}
@@ -97,6 +97,7 @@ func (n *base) startClientServer(ctx context.Context, client net.Listener, feeds
 		Registry: session.NewRegistry(), Subscriptions: n.subscriptions(accesses), Writes: limits.writes, Sharing: sharing, Logger: n.log,
 		Node: string(n.self), Sender: sender, Meter: n.metrics.Requests("ws"), Tracer: n.tracer, CPU: n.cpu, Shedder: queries.NewShedder(n.cpu, b),
 	}
+	deps.Shedder.LimitMemory(n.cfg.Memory.usable())
 	n.sender = sender
 	n.startSSO()
 	if err := n.startCalls(deps); err != nil {
@@ -115,7 +116,7 @@ func (n *base) startClientServer(ctx context.Context, client net.Listener, feeds
 	sockets.PingEvery = n.cfg.Presence.PingInterval()
 	socket, err := ws.New(base, sockets, ws.Deps{
 		Session: deps, SessionConfig: &sessions, Origins: pages, Logger: n.log, Upgrades: limits.upgrades, BadTokens: limits.badTokens,
-		SendsAway: n.sendsAway,
+		SendsAway: n.sendsAway, Backlogs: limits.backlogs, Users: limits.users,
 	})
 	if err != nil {
 		return err
@@ -131,7 +132,7 @@ func (n *base) startClientServer(ctx context.Context, client net.Listener, feeds
 	n.metrics.RegisterBudget(n.cpu)
 	n.metrics.RegisterClients(metrics.Clients{
 		Cluster: metrics.Cluster{Self: n.self, Map: n.view.Map, Reach: n.pool.Reach}, Port: port, Sockets: socket, Hub: n.hub, Router: n.router,
-		Files: n.uploads.service, Ready: n.Ready, LiveViews: handler.LiveViews, SocketsMax: limit,
+		Files: n.uploads.service, Ready: n.Ready, LiveViews: handler.LiveViews, SocketsMax: limit, Backlogs: limits.backlogs, Users: limits.users,
 	})
 	n.background("samples", n.past.Samples.Run)
 	f := &clientServer{
@@ -238,7 +239,7 @@ func (n *base) handler(
 		Sender: deps.Sender, Typing: deps.Typing, Incoming: n.incomingWebhooks(deps), Tracer: n.tracer, Changes: n.changes.stream,
 		Verifier: n.verifier, Accounts: n.accounts, Origins: pages, Now: time.Now, Logger: n.log, Routes: routes,
 		PushKey: n.pushKey, Admit: port.Admit, Places: port.Stats().Max, Writes: deps.Writes, BadTokens: limits.badTokens,
-		EmailNotices: n.sendsEmailNotices(), GuestWrites: deps.GuestWrites,
+		EmailNotices: n.sendsEmailNotices(), GuestWrites: deps.GuestWrites, Backlogs: limits.backlogs, Users: limits.users,
 		Files: n.filesAPI(), Meter: n.metrics.Requests("http"), SSO: n.sso, CutOff: func() bool { return n.health.Own().CutOff },
 		Tails: func(id chat.ConvID, moved func()) api.Tail { return n.hub.OpenAndRead(id, false, moved) },
 

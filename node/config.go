@@ -160,6 +160,8 @@ type Limits struct {
 	BadTokens   int `json:"bad_tokens" help:"rate limit for invalid tokens, per minute for each IP address (0 = unlimited)"`
 
 	Connections int `json:"connections" help:"maximum number of WebSocket connections to this server (0 = one per 48 KiB of memory)"`
+
+	UserConnections int `json:"user_connections" help:"maximum number of one user's WebSockets, streams and long polls on this server (0 = unlimited)"`
 }
 
 // Bursts that are taken at once.
@@ -208,7 +210,7 @@ func Default() Config {
 		Email:     email.DefaultConfig(),
 		Previews:  linkpreview.DefaultConfig(),
 		Private:   Private{Allow: "no"},
-		Limits:    Limits{GuestWrites: 10},
+		Limits:    Limits{GuestWrites: 10, UserConnections: 2000},
 		Reports:   Reports{Conv: "chatnode:reports"},
 		Search:    search.DefaultConfig(),
 		Changes:   changestream.DefaultConfig(),
@@ -332,6 +334,7 @@ func (c Config) ValidateFrontend() error {
 	}
 	errs.within("limits.upgrades", c.Limits.Upgrades, 0, 1e6)
 	errs.within("limits.connections", c.Limits.Connections, 0, 1e8)
+	errs.within("limits.user_connections", c.Limits.UserConnections, 0, 1e8)
 	errs.within("limits.writes", c.Limits.Writes, 0, 1e6)
 	errs.within("limits.guest_writes", c.Limits.GuestWrites, 0, 1e6)
 	errs.within("limits.bad_tokens", c.Limits.BadTokens, 0, 1e6)

@@ -11,10 +11,9 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Timing of a drain.
 const (
-	drainSpread = 2 * time.Second // pending long polls are completed over this period
-	drainRest   = 2 * time.Second // time within a graceful shutdown that is reserved for stopping the other components
+	drainRest  = 2 * time.Second // time within a graceful shutdown that is reserved for stopping the other components
+	callsShare = 4               // a server that hosts calls hands them over in the last quarter of a drain
 )
 
 // drained is the state of a drain that an operator requested.
@@ -29,7 +28,7 @@ type drained struct {
 func (n *base) Drain(over time.Duration) {
 	n.draining.Store(true)
 	n.clients.drain(over)
-	n.log.Info("draining: redirecting clients to other servers", "connections", n.clients.ws.Len(), "over_ms", n.clients.time(over).Milliseconds())
+	n.log.Info("draining: redirecting clients to other servers", "connections", n.clients.count(), "over_ms", n.clients.time(over).Milliseconds())
 }
 
 // Drain redirects the clients, and also transfers the leadership of all Raft groups to other nodes. The placement loop,
@@ -81,21 +80,31 @@ func (f *clientServer) time(over time.Duration) time.Duration {
 	if over > 0 {
 		return over
 	}
-	return time.Duration(f.ws.Len()) * time.Second / time.Duration(f.perSecond)
+	return time.Duration(f.count()) * time.Second / time.Duration(f.perSecond)
 }
+
+// count returns the number of WebSockets, live views, event streams and long polls.
+func (f *clientServer) count() int { return f.ws.Len() + f.api.LiveViews() + f.api.Waiters() }
 
 func (f *clientServer) drain(over time.Duration) {
 	f.refuse()
 	f.drained.mu.Lock()
 	defer f.drained.mu.Unlock()
 	f.drained.end()
+	over = f.time(over)
+	var forCalls time.Duration
+	if f.calls.Stats().Calls > 0 {
+		forCalls = over / callsShare
+	}
+	moved := time.Now().Add(over - forCalls)
+	f.api.Drain(over - forCalls)
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		f.ws.SendAway(ctx, f.time(over))
-		if ctx.Err() == nil { // only now, because a client makes its next offer through the server that it is connected to
-			f.calls.HandOver(ctx)
+		f.ws.SendAway(ctx, over-forCalls)
+		if mono.Sleep(ctx, time.Until(moved)) { // only then, because a client makes its next offer through the server that it is connected to
+			f.calls.Drain(ctx, forCalls)
 		}
 	}()
 	f.drained.cancel = func() { cancel(); <-done }
@@ -119,15 +128,15 @@ func (d *drained) end() {
 	}
 }
 
-// refuse makes clients use other servers. It rejects new WebSockets, closes keep-alive connections after their next
-// response, and completes long polls, which would otherwise delay a shutdown.
+// refuse makes clients use other servers. It rejects new WebSockets, streams and long polls, and closes keep-alive
+// connections after their next response.
 func (f *clientServer) refuse() {
 	f.ws.Refuse(true)
 	f.http.SetKeepAlivesEnabled(false)
-	f.api.Drain(drainSpread)
+	f.api.Refuse()
 }
 
-// stop waits for running requests and redirects the WebSocket clients.
+// stop waits for running requests and redirects the clients.
 func (f *clientServer) stop(ctx context.Context) error {
 	f.refuse()
 	f.drained.mu.Lock()
@@ -137,6 +146,8 @@ func (f *clientServer) stop(ctx context.Context) error {
 	if end, ok := ctx.Deadline(); ok {
 		over = min(over, max(0, time.Until(end)-drainRest))
 	}
+	moved := time.Now().Add(over)
+	f.api.Drain(over)
 	err := make(chan error, 1)
 	go func() { err <- f.http.Shutdown(ctx) }()
 	f.ws.Drain(ctx, over)
@@ -144,6 +155,9 @@ func (f *clientServer) stop(ctx context.Context) error {
 	shut := <-err
 	if shut != nil {
 		shut = errors.Join(shut, f.http.Close())
+	}
+	if f.api.LiveViews() > 0 { // net/http does not wait for them
+		mono.Sleep(ctx, time.Until(moved))
 	}
 	f.api.CloseLiveViews()
 	<-f.done

@@ -1,10 +1,14 @@
 package node
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 	"time"
 
+	"github.com/chatnode/chatnode/internal/backlog"
+	"github.com/chatnode/chatnode/internal/connlimit"
+	"github.com/chatnode/chatnode/internal/memlimit"
 	"github.com/chatnode/chatnode/internal/ratelimit"
 	"github.com/chatnode/chatnode/internal/safedial"
 )
@@ -13,6 +17,9 @@ import (
 type rates struct {
 	upgrades, writes, guestWrites, badTokens *ratelimit.Rate
 	proxies                                  ratelimit.Proxies
+
+	users    *connlimit.Users
+	backlogs *backlog.Budget
 }
 
 func (c Config) rates() (r rates, err error) {
@@ -25,6 +32,27 @@ func (c Config) rates() (r rates, err error) {
 	r.guestWrites = ratelimit.New(l.GuestWrites, time.Second, writesBurst*l.GuestWrites)
 	r.badTokens = ratelimit.New(l.BadTokens, time.Minute, l.BadTokens)
 	return r, nil
+}
+
+// backlogShare is the part of the memory that slow readers may hold. Their output is garbage once they are closed, so the heap needs a
+// multiple of it.
+const backlogShare = 16
+
+// clientLimits returns the rate limiters, with the limits that all transports share.
+func (n *base) clientLimits() (rates, error) {
+	r, err := n.cfg.rates()
+	r.users = connlimit.NewUsers(n.cfg.Limits.UserConnections)
+	r.backlogs = backlog.New(n.cfg.Memory.usable()/backlogShare, n.log)
+	return r, err
+}
+
+// usable returns the memory that the process may use: the lower of memory.limit_bytes and what the machine or container has.
+func (m Memory) usable() int64 {
+	available := memlimit.Bytes()
+	if m.LimitBytes > 0 && (available == 0 || m.LimitBytes < available) {
+		return m.LimitBytes
+	}
+	return cmp.Or(available, memlimit.Ample)
 }
 
 // behind wraps the handler `next`, so that a request from a trusted proxy carries the client's real IP address.

@@ -76,6 +76,7 @@ func TestValidateNamesEveryFault(t *testing.T) {
 		{"cluster.replicas", func(c *Config) { c.Cluster.Replicas = 2 }},
 		{"cluster.join_timeout", func(c *Config) { c.Cluster.JoinTimeout = -time.Second }},
 		{"memory.limit_bytes", func(c *Config) { c.Memory.LimitBytes = -1 }},
+		{"limits.user_connections", func(c *Config) { c.Limits.UserConnections = -1 }},
 		{"log.level", func(c *Config) { c.Log.Level = "loud" }},
 		{"memory.gc_percent", func(c *Config) { c.Memory.GCPercent = 1 }},
 		{"stop_after", func(c *Config) { c.StopAfter = 0 }},

@@ -10,6 +10,8 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/chatnode/chatnode/internal/backlog"
+	"github.com/chatnode/chatnode/internal/connlimit"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/rawio"
 )
@@ -26,6 +28,8 @@ type conn struct {
 	raw     syscall.RawConn // nil where nothing can be written without waiting, as with TLS
 	turn    sync.Mutex      // held by who writes
 	until   time.Time       // gorilla's write deadline, which holds for its next write only
+
+	backlog backlog.Reader // for the frames that the socket did not accept at once
 
 	ahead *[readAhead]byte // nil while nothing is read ahead
 	from  int
@@ -187,12 +191,5 @@ func (c *conn) finish() {
 // still holds for it is thrown away.
 func (c *conn) abort() {
 	c.startClosing()
-	raw := c.Conn
-	if secure, ok := raw.(interface{ NetConn() net.Conn }); ok {
-		raw = secure.NetConn() // TLS would wait to say goodbye
-	}
-	if tcp, ok := raw.(interface{ SetLinger(sec int) error }); ok {
-		_ = tcp.SetLinger(0) // it may be closed already
-	}
-	_ = raw.Close()
+	connlimit.Abort(c.Conn)
 }

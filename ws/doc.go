@@ -19,4 +19,6 @@
 //	K5  A client counts as idle or stalled only while it neither sends nor receives a byte. It does not count as idle
 //	    while it slowly receives a large frame, or while the server has stopped reading from it because its output queue
 //	    is full.
+//	K6  Output that a client has not read counts against the budget for slow readers (package backlog).
+//	K7  A panic in the work for a link ends only that link, also in a goroutine that serves many.
 package ws

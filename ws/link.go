@@ -13,9 +13,13 @@ import (
 	"github.com/gorilla/websocket"
 	"github.com/olahol/melody"
 
+	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/backlog"
+	"github.com/chatnode/chatnode/internal/contain"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/stack"
+	"github.com/chatnode/chatnode/service/authz"
 	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -35,11 +39,12 @@ type link struct {
 	seen   uint64 // pieces of large frames that had gone out at the last tick
 	pingAt int64  // when the next ping is due, as mono.Now; for tick only
 
-	sentAt   int64 // when the last send arrived, from mono.Now; used only by the goroutine that reads
-	busy     bool  // likewise; see [link.isBusy]
-	welcomed bool  // of the goroutine that reads
-	greeting bool  // it is counted among those; guarded by the server's lock, as is
-	since    int64 // when that began, as mono.Now
+	sentAt   int64       // when the last send arrived, from mono.Now; used only by the goroutine that reads
+	busy     bool        // likewise; see [link.isBusy]
+	welcomed bool        // of the goroutine that reads
+	owner    chat.UserID // whose limit on connections it counts against; of the goroutine that reads
+	greeting bool        // it is counted among those; guarded by the server's lock, as is
+	since    int64       // when that began, as mono.Now
 
 	mu      sync.Mutex // guards what follows; the session's lock may be taken under it
 	m       *melody.Session
@@ -51,15 +56,33 @@ type link struct {
 	receipts []uint64 // of the unanswered pings, oldest first; guarded by mu
 
 	listed atomic.Bool // in the shard's list
+	faulty atomic.Bool // its work has panicked and may have left a lock held, so goroutines that serve other links avoid it
 }
 
 // Wake implements [session.Transport].
 func (l *link) Wake() { l.shard.add(l) }
 
+// Admit implements [session.Gate].
+func (l *link) Admit(who *auth.Principal) error {
+	owner := authz.ConnectionOwner(who)
+	if err := l.srv.deps.Users.Acquire(owner); err != nil {
+		return err
+	}
+	l.owner = owner
+	return nil
+}
+
 // pump writes what the session has, as long as the socket takes it.
 func (l *link) pump(w *writer) {
+	if l.faulty.Load() {
+		return
+	}
+	defer contain.Recover(l.srv.deps.Logger, contain.WebSocket, l.abortAfterPanic)
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	if l.writing {
+		l.countQueue()
+	}
 	for n := 0; !l.writing; n++ {
 		if n == burstFrames {
 			l.shard.add(l)
@@ -74,7 +97,7 @@ func (l *link) pump(w *writer) {
 		} else if len(w.rest) > 0 {
 			l.writing = true
 			l.srv.wg.Add(1) // the link itself is still counted
-			go l.writeOn(slices.Clone(w.rest), w.partial())
+			go l.writeOn(w.keepRest(), w.partial())
 		}
 	}
 }
@@ -110,21 +133,49 @@ func (l *link) next(dst []byte) []byte {
 // the client, or for TLS. partial says that a part of the frame is out.
 func (l *link) writeOn(rest []byte, partial bool) {
 	defer l.srv.wg.Done()
-	for {
+	defer contain.Recover(l.srv.deps.Logger, contain.WebSocket, l.abortAfterPanic)
+	for ; len(rest) > 0; partial = false {
+		l.countQueue()
 		err := l.conn.finishFrame(rest, partial)
-		l.mu.Lock()
-		if err != nil {
-			l.broken()
-			l.mu.Unlock()
+		if errors.Is(err, backlog.ErrClosed) { // no bye frame can follow, because the socket is full and a frame is incomplete
+			l.conn.abort()
+			l.s.End(chat.SlowReader, err.Error(), 0, time.Now())
 			return
 		}
-		rest, partial = l.next(rest[:0]), false
-		l.writing = len(rest) > 0
-		l.mu.Unlock()
-		if len(rest) == 0 {
-			return
+		if cap(rest) > scratchBytes { // the budget for slow readers counts the size of a frame, and not that of its buffer
+			rest = nil
 		}
+		rest = l.nextAfter(err, rest[:0])
 	}
+}
+
+// nextAfter appends the frame that writeOn writes next, given the result of its last write.
+func (l *link) nextAfter(err error, dst []byte) []byte {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if err != nil {
+		l.broken()
+		return nil
+	}
+	dst = l.next(dst)
+	l.writing = len(dst) > 0
+	return dst
+}
+
+// countQueue counts the session's queue against the budget for slow readers.
+func (l *link) countQueue() {
+	queued, limits := l.s.Waiting(), l.srv.deps.SessionConfig
+	if queued >= limits.QueueBytesMax { // each running read may then wait with a page like the one that has filled the queue
+		queued *= 1 + limits.ReadersMax
+	}
+	l.conn.backlog.SetQueued(queued)
+}
+
+// abortAfterPanic ends the link without a close frame, because another frame may be incomplete.
+func (l *link) abortAfterPanic(error) {
+	l.faulty.Store(true)
+	l.conn.abort()
+	l.s.End(chat.Internal, "", 0, time.Now())
 }
 
 // broken ends the link after a failed write; the read side hears of it. The lock is held.
@@ -178,6 +229,7 @@ func (l *link) appendPing(dst []byte, receipt uint64) []byte {
 
 // ponged matches a pong to the oldest unanswered ping, because melody does not pass on the payload.
 func (l *link) ponged() {
+	defer contain.Recover(l.srv.deps.Logger, contain.WebSocket, l.abortAfterPanic)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if len(l.receipts) == 0 {
@@ -190,7 +242,7 @@ func (l *link) ponged() {
 }
 
 // received hands a text frame to the session. Each is read into memory of its
-// own, which is the session's from here on.
+// own, which is the session's from here on. The session contains its own panics.
 func (l *link) received(frame []byte) {
 	if !utf8.Valid(frame) {
 		l.mu.Lock()
@@ -227,12 +279,14 @@ func (l *link) isBusy(frame []byte, now int64) bool {
 }
 
 func (l *link) receivedBinary() {
+	defer contain.Recover(l.srv.deps.Logger, contain.WebSocket, l.abortAfterPanic)
 	l.s.RefuseFrame(chat.E("receive", chat.Invalid, "binary frames are not supported; send JSON in text frames", nil), time.Now())
 }
 
 // failed hears of errors. Only a full buffer needs an answer (K1): the rest is
 // followed by the end of the link. A client that closes it without a reason of ours has left.
 func (l *link) failed(err error) {
+	defer contain.Recover(l.srv.deps.Logger, contain.WebSocket, l.abortAfterPanic)
 	if websocket.IsCloseError(err, websocket.CloseNormalClosure, websocket.CloseGoingAway, websocket.CloseNoStatusReceived) && l.s.Ended() == nil {
 		l.s.Left()
 	}
@@ -244,6 +298,13 @@ func (l *link) failed(err error) {
 
 // tick looks at the clock.
 func (l *link) tick(now time.Time) {
+	if l.faulty.Load() {
+		return
+	}
+	defer contain.Recover(l.srv.deps.Logger, contain.WebSocket, l.abortAfterPanic)
+	if l.conn.backlog.Counted() {
+		l.countQueue()
+	}
 	if gone := l.conn.pieces.Load(); gone != l.seen {
 		l.seen = gone
 		l.s.Progress()

@@ -16,6 +16,9 @@ import (
 	"github.com/olahol/melody"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/backlog"
+	"github.com/chatnode/chatnode/internal/connlimit"
+	"github.com/chatnode/chatnode/internal/contain"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/origin"
 	"github.com/chatnode/chatnode/internal/ratelimit"
@@ -32,6 +35,9 @@ type Deps struct {
 
 	Upgrades  *ratelimit.Rate // of each address; nil for any
 	BadTokens *ratelimit.Rate // likewise
+
+	Backlogs *backlog.Budget  // shared with the HTTP API; nil for no limit
+	Users    *connlimit.Users // likewise
 
 	// SendsAway returns an error while clients must use another server. It may be nil. The handshake itself fails, so that a proxy notices.
 	SendsAway func() error
@@ -137,6 +143,9 @@ func (s *Server) admit() bool {
 
 // release gives back what admit took. l is nil if no link was made.
 func (s *Server) release(l *link) {
+	if l != nil {
+		s.deps.Users.Release(l.owner)
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if l != nil {
@@ -172,6 +181,10 @@ func (s *Server) newLink(c *conn, token string) *link {
 // serve runs a link until it ends. Its frame stays on the stack of an idle connection.
 func (s *Server) serve(l *link, answer http.Header, r *http.Request) {
 	defer s.release(l)
+	defer contain.Recover(s.deps.Logger, contain.WebSocket, func(err error) {
+		l.abortAfterPanic(err)
+		l.s.Close()
+	})
 	from := "" // r is not kept for as long as the connection stands
 	if s.deps.BadTokens != nil {
 		from = ratelimit.Network(ratelimit.Host(r))

@@ -12,6 +12,7 @@ import (
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/connlimit"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -56,7 +57,9 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		_ = raw.Close() // it spoke before it was let in
 		return
 	}
+	connlimit.LimitUnsent(raw)
 	c := newConn(raw, &s.cfg, &s.buffers)
+	c.backlog.Init(s.deps.Backlogs, raw)
 	answer := http.Header{}
 	if id := w.Header().Get("X-Request-Id"); id != "" {
 		answer.Set("X-Request-Id", id)

@@ -3,15 +3,13 @@ package ws
 import (
 	"encoding/binary"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/gorilla/websocket"
 )
 
-const (
-	pieceBytes   = 64 << 10 // the size of each blocking write
-	scratchBytes = 64 << 10 // the largest buffer that a writer keeps for its next frame
-)
+const scratchBytes = 64 << 10 // the largest buffer that a writer keeps for its next frame
 
 const final = 0x80 // the FIN bit of a frame header
 
@@ -75,17 +73,30 @@ func (w *writer) write(c *conn, frame []byte) error {
 	return err
 }
 
+// keepRest returns w.rest in memory that the writer does not reuse.
+func (w *writer) keepRest() []byte {
+	if cap(w.frame) > scratchBytes {
+		return w.rest
+	}
+	return slices.Clone(w.rest)
+}
+
 // partial reports whether the frame has been written only in part.
 func (w *writer) partial() bool { return len(w.rest) > 0 && len(w.rest) < len(w.frame) }
 
-// finishFrame writes the rest of a frame, blocking if necessary. The parameter `held` is true if the frame was partly
-// written, in which case the caller already holds the write lock.
+// finishFrame writes the rest of a frame, blocking if necessary. The client has WriteWait for each piece of it. The parameter `held`
+// is true if the frame was partly written, in which case the caller already holds the write lock.
 func (c *conn) finishFrame(rest []byte, held bool) error {
 	if !held {
 		c.turn.Lock()
 	}
 	defer c.turn.Unlock()
-	_, err := c.writePieces(rest, time.Now().Add(c.cfg.WriteWait))
+	_, err := c.backlog.Write(c.Conn, rest, func(done int) error {
+		if done > 0 {
+			c.pieces.Add(1)
+		}
+		return c.Conn.SetWriteDeadline(time.Now().Add(c.cfg.WriteWait))
+	})
 	return err
 }
 
@@ -116,7 +127,10 @@ func (c *conn) Write(p []byte) (int, error) {
 		late.Stop()
 	}
 	defer c.turn.Unlock()
-	return c.writePieces(p, until)
+	if err := c.Conn.SetWriteDeadline(until); err != nil {
+		return 0, err
+	}
+	return c.Conn.Write(p)
 }
 
 // SetWriteDeadline implements net.Conn. It only records the deadline for the next Write, because setting it immediately would
@@ -124,19 +138,4 @@ func (c *conn) Write(p []byte) (int, error) {
 func (c *conn) SetWriteDeadline(t time.Time) error {
 	c.until = t
 	return nil
-}
-
-// writePieces writes p in pieces. The first piece must be written by the deadline `until`, and each further piece
-// within WriteWait.
-func (c *conn) writePieces(p []byte, until time.Time) (done int, err error) {
-	for err = c.Conn.SetWriteDeadline(until); err == nil && done < len(p); {
-		var n int
-		n, err = c.Conn.Write(p[done:min(len(p), done+pieceBytes)])
-		done += n
-		if err == nil && done < len(p) {
-			c.pieces.Add(1)
-			err = c.Conn.SetWriteDeadline(time.Now().Add(c.cfg.WriteWait))
-		}
-	}
-	return done, err
 }

@@ -154,6 +154,7 @@ func environ() []string {
 // newServer prepares the process and the addresses of a node or front-end on the host at a place.
 func (t *Target) newServer(id string, place int) (*Node, error) {
 	p := &launch.Process{Name: id, Path: t.binary, Env: environ(), Log: filepath.Join(t.Dir, id+".log")}
+	p.Env = append(p.Env, "CHATNODE_LIMITS_USER_CONNECTIONS=0") // some workloads open all their connections as one user
 	host, on := "127.0.0.1", func(do func() error) error { return do() }
 	if t.network != nil {
 		host = t.network.address(place)

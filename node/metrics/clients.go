@@ -1,7 +1,11 @@
 package metrics
 
 import (
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/chatnode/chatnode/internal/backlog"
 	"github.com/chatnode/chatnode/internal/connlimit"
+	"github.com/chatnode/chatnode/internal/contain"
 	"github.com/chatnode/chatnode/service/fanout"
 	"github.com/chatnode/chatnode/service/files/gateway"
 	"github.com/chatnode/chatnode/shard/router"
@@ -20,6 +24,8 @@ type Clients struct {
 
 	LiveViews  func() int
 	SocketsMax int
+	Backlogs   *backlog.Budget
+	Users      *connlimit.Users
 }
 
 // RegisterClients registers the metrics of the components that serve clients.
@@ -52,4 +58,23 @@ func (m Registry) RegisterClients(c Clients) {
 	m.Sampled("chatnode_socket_overflows_total", "Number of WebSocket connections closed because the transport dropped a frame. Should be 0.",
 		func() float64 { return float64(c.Sockets.Overflows()) })
 	m.Gauge("chatnode_ready", "1 if this process is ready to serve clients, otherwise 0.", func() float64 { return oneIf(c.Ready()) })
+	m.registerClientLimits(c)
+}
+
+// registerClientLimits registers the metrics of what keeps one client from ending or filling the process.
+func (m Registry) registerClientLimits(c Clients) {
+	m.Gauge("chatnode_slow_reader_bytes", "Estimated memory held by output that clients have not read yet.",
+		func() float64 { return float64(c.Backlogs.Stats().Bytes) })
+	m.Gauge("chatnode_slow_reader_bytes_max", "Memory budget for output that clients have not read yet, derived from the memory limit.",
+		func() float64 { return float64(c.Backlogs.Stats().BytesMax) })
+	m.Sampled("chatnode_slow_readers_closed_total", "Number of stalled clients that were disconnected because the memory budget for slow readers was used up.",
+		func() float64 { return float64(c.Backlogs.Stats().Closed) })
+	m.Sampled("chatnode_user_connections_refused_total", "Number of connections and streams rejected because their user had reached limits.user_connections.",
+		func() float64 { return float64(c.Users.Refused()) })
+	for kind := range contain.Kinds {
+		m.MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{
+			Name: "chatnode_client_panics_total", ConstLabels: prometheus.Labels{"work": kind.String()},
+			Help: "Number of panics that ended a client's request, stream or connection. Each is a bug, whose stack is in the log. Should be 0.",
+		}, func() float64 { return float64(kind.Panics()) }))
+	}
 }

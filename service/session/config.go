@@ -82,6 +82,12 @@ type Deps struct {
 
 // Transport carries a session's frames.
 type Transport interface {
-	// Wake signals that NextFrame has a frame to return. It must not block. Wake is not called again until NextFrame has returned nil.
+	// Wake signals that NextFrame has a frame to return. It must not block. Wake is not called again until NextFrame has returned nil,
+	// except when a full queue grows, so that the transport can account for its memory.
 	Wake()
+}
+
+// Gate is a [Transport] that can reject an authenticated caller before the welcome frame.
+type Gate interface {
+	Admit(who *auth.Principal) error
 }

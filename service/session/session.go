@@ -103,6 +103,7 @@ func (s *Session) Close() {
 	was, key, credential := s.state, deviceKey{s.who.User, s.device}, s.credential
 	s.state = closed
 	s.subs.Stop()
+	s.out.queue = queue{} // the transport may refer to the session for a while
 	if s.reads != nil {
 		s.reads.end()
 	}
@@ -201,7 +202,7 @@ func (s *Session) Progress() {
 
 // unlockAndWake unlocks s.mu, and wakes the transport if it is waiting for output.
 func (s *Session) unlockAndWake() {
-	wake := !s.out.awake && s.state != closed
+	wake := (!s.out.awake || s.out.size() >= s.cfg.QueueBytesMax) && s.state != closed
 	if wake {
 		s.out.awake = true
 	}
