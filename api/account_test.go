@@ -170,7 +170,7 @@ func TestAccountsRefuse(t *testing.T) {
 		{ann, "PUT", "/v1/profile", `{"avatar":"javascript:alert(1)"}`, 400, chat.Invalid},
 		{ann, "PUT", "/v1/settings/a%20b", `1`, 400, chat.Invalid},
 		{ann, "PUT", "/v1/settings/a", `dark`, 400, chat.Invalid},
-		{ann, "PUT", "/v1/settings/a", "\"\xff\"", 400, chat.Invalid},
+		{ann, "PUT", "/v1/settings/a", "\"\xff\"", 400, chat.InvalidUTF8},
 		{ann, "PUT", "/v1/settings/a", strings.Repeat("[", 33) + strings.Repeat("]", 33), 400, chat.Invalid},
 		{ann, "PUT", "/v1/settings/a", `"` + strings.Repeat("x", 20_000) + `"`, 413, chat.TooLarge},
 		{ann, "PUT", "/v1/contacts/a~b", `{}`, 400, chat.Invalid},

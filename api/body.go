@@ -10,11 +10,19 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/jsonbody"
-	"github.com/chatnode/chatnode/internal/textfile"
 )
 
-// read returns the request body as UTF-8.
-func (s *Server) read(c *call) (b []byte, err error) {
+// read returns the request body, which must be UTF-8.
+func (s *Server) read(c *call) ([]byte, error) {
+	b, err := s.readBytes(c)
+	if err != nil {
+		return nil, err
+	}
+	return jsonbody.UTF8(b)
+}
+
+// readBytes returns the request body as it was sent.
+func (s *Server) readBytes(c *call) (b []byte, err error) {
 	if full := c.transfer(func() {
 		b, err = io.ReadAll(http.MaxBytesReader(netWriter(c), c.Request().Body, s.cfg.BodyBytesMax))
 	}); full != nil {
@@ -36,9 +44,6 @@ func (s *Server) read(c *call) (b []byte, err error) {
 	}
 	if err := c.reverify(); err != nil {
 		return nil, err
-	}
-	if b, err = textfile.Decode(b); err != nil { // accepts a byte order mark and UTF-16
-		return nil, chat.E("http", chat.InvalidUTF8, "the request body is not valid UTF-8", err)
 	}
 	return b, nil
 }

@@ -69,14 +69,15 @@ func (s *Server) postIncoming(c *call) error {
 	if err != nil || !chat.ValidID(id) {
 		return chat.E("http", chat.NotFound, "the URL is not the URL of an incoming webhook", err)
 	}
-	body, err := s.read(c)
+	body, err := s.readBytes(c)
 	if err != nil {
 		return err
 	}
 	header := c.Request().Header
 	err = s.deps.Incoming.Post(c.ctx(), incoming.Request{
 		Conv: chat.ConvID(id), Secret: strings.TrimSuffix(c.Param("secret"), "/"), LinkNames: c.QueryParam("link_names"),
-		IdempotencyKey: header.Get(headerIdempotency), ContentType: header.Get(echo.HeaderContentType), Body: body,
+		IdempotencyKey: header.Get(headerIdempotency), Body: body,
+		ContentType: header.Get(echo.HeaderContentType), ContentEncoding: header.Get(echo.HeaderContentEncoding),
 	})
 	if err != nil {
 		return err

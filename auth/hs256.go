@@ -11,8 +11,8 @@ import (
 
 	"github.com/golang-jwt/jwt/v5"
 
+	"github.com/chatnode/chatnode/auth/secretfile"
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/textfile"
 )
 
 // HS256 is the [Scheme] for JWTs that are signed with the cluster's shared secret. It also issues tokens, and signs and
@@ -34,7 +34,7 @@ func NewHS256(secret []byte, audience string, accepted ...[]byte) (*HS256, error
 	for _, secret := range append([][]byte{secret}, accepted...) {
 		all := keys(secret)
 		if len(all) == 0 {
-			return nil, fmt.Errorf("the auth secret has %d bytes, but must have at least %d", len(textfile.Word(secret)), SecretBytesMin)
+			return nil, fmt.Errorf("the auth secret has %d bytes, but must have at least %d", len(secretfile.Word(secret)), SecretBytesMin)
 		}
 		for _, key := range all {
 			s.keys.Keys = append(s.keys.Keys, []byte(key))
@@ -57,9 +57,9 @@ func Key(secret []byte) []byte {
 // either the trimmed text of the secret or the raw bytes of its file, which can begin with a byte order mark (BOM). A file with
 // a BOM therefore signs with the BOM, so that such programs can verify the token. All of these variants are accepted.
 func keys(secret []byte) []string {
-	all := textfile.Readings(secret)
+	all := secretfile.Readings(secret)
 	if word := all[0]; len(word) >= SecretBytesMin {
-		marked := textfile.Marked(word)
+		marked := secretfile.Marked(word)
 		if len(all) > 1 && slices.Contains(marked, all[1]) {
 			all[0], all[1] = all[1], all[0]
 		}

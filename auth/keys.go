@@ -17,6 +17,7 @@ import (
 	"github.com/go-jose/go-jose/v4"
 	"github.com/golang-jwt/jwt/v5"
 
+	"github.com/chatnode/chatnode/auth/secretfile"
 	"github.com/chatnode/chatnode/internal/textfile"
 )
 
@@ -74,7 +75,7 @@ func ReadKey(algorithm, id string, content []byte) (KeySet, error) {
 			set = append(set, IssuerKey{id, algorithm, []byte(key)})
 		}
 		if len(set) == 0 {
-			return nil, fmt.Errorf("the secret has %d bytes, but must have at least %d", len(textfile.Word(content)), SecretBytesMin)
+			return nil, fmt.Errorf("the secret has %d bytes, but must have at least %d", len(secretfile.Word(content)), SecretBytesMin)
 		}
 		return set, nil
 	}
@@ -89,14 +90,11 @@ func ReadKey(algorithm, id string, content []byte) (KeySet, error) {
 }
 
 func publicKey(content []byte) (any, error) {
-	content, err := textfile.Decode(content)
-	if err != nil {
-		return nil, err
-	}
-	block, _ := pem.Decode(textfile.Lines(content))
+	block, _ := pem.Decode(textfile.Decode(content))
 	switch {
 	case block == nil:
-		return nil, errors.New("expected a public key in PEM format (-----BEGIN PUBLIC KEY-----)")
+		_, cause := textfile.Plain(content)
+		return nil, errors.Join(errors.New("expected a public key in PEM format (-----BEGIN PUBLIC KEY-----)"), cause)
 	case block.Type == "CERTIFICATE":
 		c, err := x509.ParseCertificate(block.Bytes)
 		if err != nil {

@@ -5,8 +5,8 @@ import (
 	"fmt"
 
 	"github.com/chatnode/chatnode/auth"
+	"github.com/chatnode/chatnode/auth/secretfile"
 	"github.com/chatnode/chatnode/internal/permanent"
-	"github.com/chatnode/chatnode/internal/textfile"
 	"github.com/chatnode/chatnode/node/credentials"
 	"github.com/chatnode/chatnode/node/reload"
 	"github.com/chatnode/chatnode/service/push/provider"
@@ -38,7 +38,7 @@ func givenSecret(c Config, dev bool) (string, error) {
 	case secret == "":
 		return "", errNoSecret
 	case auth.Key([]byte(secret)) == nil:
-		return "", fmt.Errorf("auth.secret: the secret has %d bytes but must have at least %d", len(textfile.Word([]byte(secret))), auth.SecretBytesMin)
+		return "", fmt.Errorf("auth.secret: the secret has %d bytes but must have at least %d", len(secretfile.Word([]byte(secret))), auth.SecretBytesMin)
 	}
 	return secret, nil
 }

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/chatnode/chatnode/auth/secretfile"
 	"github.com/chatnode/chatnode/internal/obs"
 	"github.com/chatnode/chatnode/internal/origin"
 	"github.com/chatnode/chatnode/internal/safedial"
@@ -448,10 +449,10 @@ func (c Cluster) joinToken() ([]string, error) {
 	if err != nil || given == "" {
 		return nil, err
 	}
-	if doubt := textfile.Doubt([]byte(given)); doubt != "" {
+	if doubt := secretfile.Doubt([]byte(given)); doubt != "" {
 		return nil, fmt.Errorf("cluster.join_token: %s", doubt)
 	}
-	return textfile.Readings([]byte(given)), nil
+	return secretfile.Readings([]byte(given)), nil
 }
 
 func fromFile(key, value, file string) (string, error) {
@@ -465,7 +466,7 @@ func fromFile(key, value, file string) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("%s_file: %w", key, err)
 	}
-	if textfile.Word(content) == "" { // as if it had not been given, another would be made
+	if secretfile.Word(content) == "" { // as if it had not been given, another would be made
 		return "", fmt.Errorf("%s_file: %s is empty", key, file)
 	}
 	return string(content), nil

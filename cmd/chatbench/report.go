@@ -159,7 +159,7 @@ func readResults(name string) (results []bench.Result, isPage bool, _ error) {
 	}
 	defer file.Close()
 	const bytesMax = 512 << 20
-	content, err := io.ReadAll(io.LimitReader(textfile.NewReader(file), bytesMax))
+	content, err := io.ReadAll(io.LimitReader(textfile.Checked(textfile.NewReader(file)), bytesMax))
 	if err == nil {
 		results, err = report.Read(content)
 	}

@@ -1,4 +1,4 @@
-// Package jsonbody decodes the JSON bodies of HTTP requests. Its errors have the code [chat.Invalid], and name the faulty field.
+// Package jsonbody decodes the JSON bodies of HTTP requests. Its errors have the code [chat.Invalid] or [chat.InvalidUTF8], and name the faulty field.
 package jsonbody
 
 import (
@@ -10,10 +10,19 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/spelling"
 )
+
+// UTF8 returns a body without its byte order mark. It rejects all encodings but UTF-8, whose bytes a JSON decoder would silently replace.
+func UTF8(body []byte) ([]byte, error) {
+	if !utf8.Valid(body) || bytes.IndexByte(body, 0) >= 0 {
+		return nil, chat.E("http", chat.InvalidUTF8, "the request body is not UTF-8 text (it may be Windows-1252, UTF-16 or compressed): send it as UTF-8", nil)
+	}
+	return bytes.TrimPrefix(body, []byte("\ufeff")), nil
+}
 
 // Strict decodes one JSON object into a struct, and rejects unknown fields. The example appears in the error for any other kind of body.
 func Strict(body []byte, into any, example string) error {

@@ -16,6 +16,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/meta"
+	"github.com/chatnode/chatnode/internal/jsonbody"
 	"github.com/chatnode/chatnode/internal/ratelimit"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
@@ -136,8 +137,9 @@ type target struct {
 func (a *admin) targetOf(r *http.Request) string {
 	var seen bytes.Buffer
 	var t target
-	_, _ = seen.ReadFrom(r.Body)                                          // the handler gets the same error
-	_ = json.NewDecoder(bytes.NewReader(asUTF8(seen.Bytes()))).Decode(&t) // the handler rejects a malformed body
+	_, _ = seen.ReadFrom(r.Body)                          // the handler gets the same error
+	text, _ := jsonbody.UTF8(seen.Bytes())                // likewise
+	_ = json.NewDecoder(bytes.NewReader(text)).Decode(&t) // the handler rejects a malformed body
 	r.Body = struct {
 		io.Reader
 		io.Closer

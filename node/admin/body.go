@@ -9,7 +9,6 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/jsonbody"
-	"github.com/chatnode/chatnode/internal/textfile"
 )
 
 const (
@@ -63,13 +62,6 @@ func readBody(r *http.Request) ([]byte, error) {
 	if err != nil {
 		return nil, chat.E(opBody, chat.Invalid, "the request body could not be read; check its length and transfer encoding", err)
 	}
-	return bytes.TrimSpace(asUTF8(body)), nil
-}
-
-// asUTF8 removes a byte order mark and converts UTF-16. It leaves invalid bytes for the JSON decoder to replace.
-func asUTF8(body []byte) []byte {
-	if text, err := textfile.Decode(body); err == nil {
-		return text
-	}
-	return body
+	body, err = jsonbody.UTF8(body)
+	return bytes.TrimSpace(body), err
 }

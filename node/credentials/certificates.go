@@ -169,12 +169,9 @@ func parsePeerTrust(cert, key, ca []byte, now func() time.Time) (*peerTrust, err
 	if err != nil {
 		return nil, err
 	}
-	ca, err = textfile.Decode(ca)
-	if err != nil {
-		return nil, fmt.Errorf("tls.peer_ca: %w", err)
-	}
+	ca = textfile.Decode(ca)
 	pool, trust := x509.NewCertPool(), &peerTrust{}
-	for block, rest := pem.Decode(textfile.Lines(ca)); block != nil; block, rest = pem.Decode(rest) {
+	for block, rest := pem.Decode(ca); block != nil; block, rest = pem.Decode(rest) {
 		c, err := x509.ParseCertificate(block.Bytes)
 		if block.Type != "CERTIFICATE" || err != nil {
 			continue // the file may also contain keys and comments
@@ -201,14 +198,7 @@ func parsePeerTrust(cert, key, ca []byte, now func() time.Time) (*peerTrust, err
 
 // keyPair parses a certificate chain and its private key.
 func keyPair(setting string, cert, key []byte) (*tls.Certificate, error) {
-	cert, err := textfile.Decode(cert)
-	if err == nil {
-		key, err = textfile.Decode(key)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", setting, err)
-	}
-	cert, key = textfile.Lines(cert), textfile.Lines(key)
+	cert, key = textfile.Decode(cert), textfile.Decode(key)
 	begin, end := []byte("-----BEGIN"), []byte("-----END")
 	if bytes.Count(cert, begin) > bytes.Count(cert, end) {
 		return nil, fmt.Errorf("%s: the certificate file is truncated", setting)

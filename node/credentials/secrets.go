@@ -14,8 +14,8 @@ import (
 	"sync/atomic"
 
 	"github.com/chatnode/chatnode/auth"
+	"github.com/chatnode/chatnode/auth/secretfile"
 	"github.com/chatnode/chatnode/internal/disk"
-	"github.com/chatnode/chatnode/internal/textfile"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/node/peer"
 	"github.com/chatnode/chatnode/node/reload"
@@ -70,7 +70,7 @@ func (s *Secrets) Load(secret, file string, acceptFiles []string, watcher *reloa
 // use signs tokens with secret from now on, and accepts tokens of secret and of the accepted secrets. Empty accepted secrets are ignored,
 // so that operators can create their files ahead of a rotation.
 func (s *Secrets) use(secret []byte, accepted [][]byte) error {
-	accepted = slices.DeleteFunc(slices.Clone(accepted), func(b []byte) bool { return textfile.Word(b) == "" })
+	accepted = slices.DeleteFunc(slices.Clone(accepted), func(b []byte) bool { return secretfile.Word(b) == "" })
 	signer, err := auth.NewHS256(secret, s.audience, accepted...)
 	if err != nil {
 		return err
@@ -146,11 +146,11 @@ func (s *Secrets) KeyID() string {
 // clusters use it. The result `short` is set if the secret is too short, and the result `odd` is set if the secret's
 // content looks unintended.
 func Weaknesses(secret string) (short, odd error) {
-	if n := len(textfile.Word([]byte(secret))); secret != "" && n < auth.SecretBytesNew {
+	if n := len(secretfile.Word([]byte(secret))); secret != "" && n < auth.SecretBytesNew {
 		short = fmt.Errorf("auth.secret: a secret of %d bytes is too easy to guess: "+
 			"use at least %d (head -c 32 /dev/urandom | base64 > FILE)", n, auth.SecretBytesNew)
 	}
-	if doubt := textfile.Doubt([]byte(secret)); doubt != "" {
+	if doubt := secretfile.Doubt([]byte(secret)); doubt != "" {
 		odd = errors.New("auth.secret: " + doubt)
 	}
 	return short, odd

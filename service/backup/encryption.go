@@ -91,11 +91,14 @@ func readText(file string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return textfile.Decode(content)
+	if content, err = textfile.Plain(content); err != nil {
+		return nil, fmt.Errorf("%s: %w", file, err)
+	}
+	return content, nil
 }
 
 func trimLines(content []byte) (out []byte) {
-	for line := range bytes.Lines(textfile.Lines(content)) {
+	for line := range bytes.Lines(content) {
 		out = append(append(out, bytes.TrimSpace(line)...), '\n')
 	}
 	return out

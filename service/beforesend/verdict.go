@@ -7,7 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/textfile"
+	"github.com/chatnode/chatnode/internal/jsonbody"
 	"github.com/chatnode/chatnode/service/writes"
 )
 
@@ -24,8 +24,10 @@ func parseVerdict(body []byte, m *writes.Candidate) (v writes.Verdict, err error
 		Text   any   `json:"text"`
 		Reason any   `json:"reason"`
 	}
-	body, err = textfile.Decode(body)
-	if err != nil || json.Unmarshal(body, &response) != nil || response.Allow == nil {
+	if body, err = jsonbody.UTF8(body); err != nil {
+		return v, errors.New("the response must be encoded as UTF-8")
+	}
+	if json.Unmarshal(body, &response) != nil || response.Allow == nil {
 		return v, errors.New(`the response must be a JSON object such as {"allow":true}`)
 	}
 	switch text, isString := response.Text.(string); {

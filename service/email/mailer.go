@@ -27,10 +27,10 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/chatnode/chatnode/auth/secretfile"
 	"github.com/chatnode/chatnode/internal/clustertime"
 	"github.com/chatnode/chatnode/internal/network"
 	"github.com/chatnode/chatnode/internal/stall"
-	"github.com/chatnode/chatnode/internal/textfile"
 )
 
 const (
@@ -102,10 +102,10 @@ func (m *Mailer) SetRefreshToken(file []byte) error {
 }
 
 func (m *Mailer) setSecret(into *atomic.Pointer[string], setting string, file []byte) error {
-	if doubt := textfile.Doubt(file); doubt != "" {
+	if doubt := secretfile.Doubt(file); doubt != "" {
 		return fmt.Errorf("%s: %s", setting, doubt)
 	}
-	secret := textfile.Word(file)
+	secret := secretfile.Word(file)
 	if secret == "" || strings.ContainsAny(secret, "\r\n\x00") {
 		return fmt.Errorf("%s: the file must contain the secret as a single line of text", setting)
 	}

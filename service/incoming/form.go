@@ -1,7 +1,6 @@
 package incoming
 
 import (
-	"bytes"
 	"encoding/json"
 	"io"
 	"mime"
@@ -12,7 +11,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/textfile"
 )
 
 const fieldsMax = 1000
@@ -88,8 +86,8 @@ func readings(value string) []string {
 	return []string{withPlus, decoded, value}
 }
 
-func multipartFields(body []byte, boundary string) (fields []field, _ error) {
-	parts := multipart.NewReader(bytes.NewReader(body), boundary)
+func multipartFields(body, boundary string) (fields []field, _ error) {
+	parts := multipart.NewReader(strings.NewReader(body), boundary)
 	for {
 		part, err := parts.NextPart()
 		if err != nil {
@@ -98,9 +96,6 @@ func multipartFields(body []byte, boundary string) (fields []field, _ error) {
 		content, err := io.ReadAll(part)
 		if err != nil && part.FormName() != "payload" { // a truncated payload is not valid JSON
 			return nil, chat.E(op, chat.Invalid, "the multipart form is incomplete: end it with its closing boundary", err)
-		}
-		if text, err := textfile.Decode(content); err == nil {
-			content = text
 		}
 		_, params, _ := mime.ParseMediaType(part.Header.Get("Content-Type")) // a malformed type has no parameters
 		fields = append(fields, field{part.FormName(), []string{string(content)}, params["charset"], part.FileName()})

@@ -39,25 +39,13 @@ func (p *payload) username() string {
 
 // parsePayload decodes a request body. Like Slack, it does not rely on the content type: curl labels JSON as a form by default, and other
 // tools send no type at all.
-func parsePayload(contentType string, body []byte) (p payload, err error) {
-	if body, err = decompress(body); err != nil {
+func parsePayload(contentType, contentEncoding string, body []byte) (p payload, err error) {
+	if body, err = decompress(body, contentEncoding); err != nil {
 		return p, err
 	}
-	_, params, _ := mime.ParseMediaType(contentType) // a malformed type has no parameters
-	var fields []field
-	switch text := trim(string(body)); {
-	case strings.HasPrefix(text, "{"):
-		fields = []field{{name: "payload", readings: []string{text}}}
-	case params["boundary"] != "":
-		fields, err = multipartFields(body, params["boundary"])
-	default:
-		fields, err = formFields(text)
-	}
+	fields, err := fieldsOf(string(body), contentType)
 	if err != nil {
 		return p, err
-	}
-	for i := range fields {
-		fields[i].charset = cmp.Or(fields[i].charset, params["charset"])
 	}
 	at := slices.IndexFunc(fields, func(f field) bool { return f.name == "payload" })
 	if at >= 0 {
@@ -73,6 +61,29 @@ func parsePayload(contentType string, body []byte) (p payload, err error) {
 		return p, errPayload
 	}
 	return p, nil
+}
+
+// fieldsOf returns the fields of a form, or a JSON body as the field payload.
+func fieldsOf(body, contentType string) (fields []field, err error) {
+	_, params, _ := mime.ParseMediaType(contentType) // a malformed type has no parameters
+	charset := params["charset"]
+	text, err := toUTF8(body, charset)
+	switch text = trim(text); {
+	case strings.HasPrefix(text, "{"):
+		return []field{{name: "payload", readings: []string{text}}}, nil
+	case params["boundary"] != "" && !strings.HasPrefix(body, "{"): // its files need not be text
+		fields, err = multipartFields(body, params["boundary"])
+	case err != nil:
+	case isUnicode(charset):
+		charset = "" // percent escapes are UTF-8 even in a UTF-16 body
+		fields, err = formFields(text)
+	default: // percent escapes are in the charset too, so each value is converted after them
+		fields, err = formFields(trim(body))
+	}
+	for i := range fields {
+		fields[i].charset = cmp.Or(fields[i].charset, charset)
+	}
+	return fields, err
 }
 
 // decodeField decodes the first reading of a field that is a JSON object.

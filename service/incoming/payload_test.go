@@ -2,6 +2,7 @@ package incoming
 
 import (
 	"compress/gzip"
+	"errors"
 	"net/url"
 	"strings"
 	"testing"
@@ -24,6 +25,11 @@ func gzipped(text string) string {
 	_, _ = w.Write([]byte(text)) // a Builder does not fail
 	_ = w.Close()
 	return out.String()
+}
+
+// wide returns an ASCII text in UTF-16LE.
+func wide(mark, text string) string {
+	return mark + strings.Join(strings.Split(text, ""), "\x00") + "\x00"
 }
 
 // The requests of tools have the structure that those tools send, with other content.
@@ -50,13 +56,14 @@ var requests = []struct{ name, contentType, body, want string }{
 	{"encoded text and unknown fields", form, "a&text=x%26y+z&b=c&", "x&y z"},
 	{"repeated field", form, "text=a&text=b", "a\n\n[Cannot be shown: repeated field text]"},
 	{"nested fields", form, "text=a&attachments%5B0%5D%5Btext%5D=b", "a\n\n[Cannot be shown: form fields that are not JSON]"},
-	{"PowerShell", "application/json", "{\"text\":\"Gr\xf6\xdfe 5 \x80\"}", "Größe 5 €"},
-	{"mixed encodings", "application/json; charset=utf-8", "{\"text\":\"✅ caf\xe9\"}", "✅ café"},
-	{"Latin-1 in a form", form, "payload=" + url.QueryEscape("{\"text\":\"caf\xe9\"}"), "café"},
+	{"declared Windows-1252", "application/json; charset=windows-1252", "{\"text\":\"Gr\xf6\xdfe 5 \x80\"}", "Größe 5 €"},
+	{"Latin-1 in a form", form + "; charset=ISO-8859-1", "payload=" + url.QueryEscape("{\"text\":\"caf\xe9\"}"), "café"},
+	{"Latin-1 in a form without encoding", form + "; charset=ISO-8859-1", "text=caf\xe9+%E9", "café é"},
+	{"UTF-16 with a byte order mark", "application/json; charset=utf-8", wide("\xff\xfe", `{"text":"hi"}`), "hi"},
+	{"declared UTF-16", "application/json; charset=utf-16le", wide("", `{"text":"hi"}`), "hi"},
+	{"form in UTF-16", form, wide("\xff\xfe", "text=%C3%A9"), "é"},
 	{"declared charset", form + "; charset=Windows-1251", "text=%E4%E0", "да"},
 	{"backslash byte in Shift JIS", "application/json; charset=Shift_JIS", "{\"text\":\"\x95\x5c\"}", "表"},
-	{"UTF-8 labeled as Latin-1", "text/plain; charset=ISO-8859-1", `{"text":"café"}`, "café"},
-	{"gzip", "", gzipped(`{"text":"é"}`), "é"},
 	{"part in UTF-16", multipartForm, part("text", "\xff\xfe\xe9\x00") + "--B--", "é"},
 	{"part with a charset", multipartForm, part("text\r\nContent-Type: text/plain; charset=koi8-r", "\xc4\xc1") + "--B--", "да"},
 	{"uploaded file", multipartForm, part("payload", `{"text":"a"}`) + part("f; filename=b.png", "\x89") + "--B--", "a\n\n[Cannot be shown: file b.png]"},
@@ -98,7 +105,7 @@ var requests = []struct{ name, contentType, body, want string }{
 
 func TestRequests(t *testing.T) {
 	for _, r := range requests {
-		p, err := parsePayload(r.contentType, []byte(r.body))
+		p, err := parsePayload(r.contentType, "", []byte(r.body))
 		message, _ := p.Convert(slackmsg.Audience{
 			Resolve:   func([]chat.UserID) (slackmsg.Members, error) { return slackmsg.Members{}, nil },
 			Unreached: func(_, _ []chat.UserID) []chat.UserID { return nil },
@@ -111,7 +118,7 @@ func TestRequests(t *testing.T) {
 
 func TestMalformedRequests(t *testing.T) {
 	for _, body := range []string{"", "hello", "null", `["text"]`, `{"text":"cut`, `{"text":"a"}{"text":"b"}`, "payload=", "payload=%7B"} {
-		if _, err := parsePayload(form, []byte(body)); err == nil {
+		if _, err := parsePayload(form, "", []byte(body)); err == nil {
 			t.Errorf("%q was accepted", body)
 		}
 	}
@@ -121,13 +128,31 @@ func TestUndecodableRequests(t *testing.T) {
 	for _, r := range []struct{ contentType, body, want string }{
 		{"", `{"text":NaN}`, "invalid character 'N'"},
 		{"text/plain; charset=nonsense", "{\"text\":\"\xe9\"}", "send it as UTF-8"},
-		{"", gzipped(`{"text":"hi"}`)[:20], "damaged gzip"},
-		{"", gzipped(strings.Repeat(" ", decompressedBytesMax+1)), "exceeds the limit"},
+		{"application/json", "{\"text\":\"Gr\xf6\xdfe\"}", "charset=windows-1252"},
+		{"application/json; charset=utf-8", "{\"text\":\"✅ caf\xe9\"}", "charset=windows-1252"},
+		{"application/json; charset=Shift_JIS", "{\"text\":\"\x95\"}", "cannot be decoded"},
+		{"", wide("", `{"text":"hi"}`), "declare its encoding"},
+		{form, "text=caf%E9", "declare its encoding"},
+		{multipartForm, part("text", "caf\xe9") + "--B--", "declare its encoding"},
+		{"", gzipped(`{"text":"hi"}`), "Content-Encoding: gzip"},
 		{form, strings.Repeat("a=b&", fieldsMax+1), "exceeds the limit"},
 		{multipartForm, part("text", "cut"), "incomplete"},
 	} {
-		if _, err := parsePayload(r.contentType, []byte(r.body)); err == nil || !strings.Contains(err.Error(), r.want) {
+		if _, err := parsePayload(r.contentType, "", []byte(r.body)); err == nil || !strings.Contains(err.Error(), r.want) {
 			t.Errorf("%.40q: got %v, want %q", r.body, err, r.want)
+		}
+	}
+}
+
+func TestCompressedRequests(t *testing.T) {
+	if p, err := parsePayload("", "gzip", []byte(gzipped(`{"text":"é"}`))); err != nil || p.Text != "é" {
+		t.Errorf("got %q, %v", p.Text, err)
+	}
+	for body, want := range map[string]string{
+		gzipped(`{"text":"hi"}`)[:20]: "damaged gzip", gzipped(strings.Repeat(" ", decompressedBytesMax+1)): "exceeds the limit",
+	} {
+		if _, err := parsePayload("", "gzip", []byte(body)); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%.40q: got %v, want %q", body, err, want)
 		}
 	}
 }
@@ -144,10 +169,11 @@ func FuzzParsePayload(f *testing.F) {
 		f.Add(r.contentType, r.body)
 	}
 	f.Fuzz(func(t *testing.T, contentType, body string) {
-		if p, err := parsePayload(form, []byte("text="+url.QueryEscape(body)+"&a=b")); err != nil || p.Text != repairUTF8(body) {
+		want, wantErr := toUTF8(body, "")
+		if p, err := parsePayload(form, "", []byte("text="+url.QueryEscape(body)+"&a=b")); !errors.Is(err, wantErr) || err == nil && p.Text != want {
 			t.Fatalf("the encoded text %q became %q: %v", body, p.Text, err)
 		}
-		p, err := parsePayload(contentType, []byte(body))
+		p, err := parsePayload(contentType, "", []byte(body))
 		if name := p.username(); err == nil && (len([]rune(name)) > 40 || strings.ContainsAny(name, "\n\x00")) {
 			t.Fatalf("the username %q is invalid", name)
 		}

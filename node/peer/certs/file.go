@@ -31,12 +31,8 @@ func (k *Keyring) Encode() ([]byte, error) {
 // Load before the first call to [Keyring.Follow]. A node that has a certificate keeps requiring TLS even if its
 // placement map is lost.
 func (k *Keyring) Load(file []byte, cluster string, node shard.NodeID) error {
-	file, err := textfile.Decode(file)
-	if err != nil {
-		return err
-	}
 	var blocks [][]byte
-	for block, rest := pem.Decode(textfile.Lines(file)); block != nil; block, rest = pem.Decode(rest) {
+	for block, rest := pem.Decode(textfile.Decode(file)); block != nil; block, rest = pem.Decode(rest) {
 		blocks = append(blocks, block.Bytes)
 	}
 	if len(blocks) < 3 {

@@ -12,11 +12,11 @@ import (
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/auth/oidc"
+	"github.com/chatnode/chatnode/auth/secretfile"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/internal/redact"
 	"github.com/chatnode/chatnode/internal/stall"
-	"github.com/chatnode/chatnode/internal/textfile"
 	"github.com/chatnode/chatnode/service/account/issuer"
 )
 
@@ -117,7 +117,10 @@ func NewProvider(c Config, i issuer.Config, keys auth.Keys, deps issuer.Deps) (P
 	var current atomic.Pointer[string]
 	p.Secret = func() string { return *current.Load() }
 	return p, deps.Watch("client_secret_file", []string{c.ClientSecretFile}, func(contents [][]byte) error {
-		secret := textfile.Word(contents[0])
+		if doubt := secretfile.Doubt(contents[0]); doubt != "" {
+			return errors.New(doubt)
+		}
+		secret := secretfile.Word(contents[0])
 		if secret == "" {
 			return errors.New("the file is empty: add the secret, or remove the setting if the client has no secret")
 		}

@@ -1,6 +1,7 @@
 package provider
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -54,10 +55,10 @@ func readKeyFile(file string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if textfile.Word(content) == "" {
+	if content, err = textfile.Plain(content); err == nil && len(bytes.TrimSpace(content)) == 0 {
 		return nil, fmt.Errorf("the key file %s is empty", file)
 	}
-	return textfile.Plain(content)
+	return content, err
 }
 
 // Post sends a webhook request.

@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/chatnode/chatnode/auth"
+	"github.com/chatnode/chatnode/auth/secretfile"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/adminclient"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
@@ -151,7 +152,7 @@ func newPassword(cmd *cobra.Command, link bool) (password, generated string, err
 	if err != nil {
 		return "", "", fmt.Errorf("cannot read the password file: %w", err)
 	}
-	if password = textfile.Word(b); password == "" {
+	if password = secretfile.Word(b); password == "" {
 		return "", "", fmt.Errorf("password file %s is empty", file)
 	}
 	return password, "", cli.CheckPassword(password)

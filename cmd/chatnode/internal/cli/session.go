@@ -262,8 +262,9 @@ func (a *App) SavedAddress(cmd *cobra.Command) string {
 	}
 	all, _ := a.Sessions()                                               // the command reports this error when it needs the session
 	b, _ := textfile.ReadFile(filepath.Join(a.ConfigDir(), addressFile)) // if the file is missing, the default address applies
-	if _, signedIn := all[textfile.Word(b)]; !signedIn {
+	address := string(bytes.TrimSpace(textfile.Decode(b)))
+	if _, signedIn := all[address]; !signedIn {
 		return ""
 	}
-	return textfile.Word(b)
+	return address
 }

@@ -51,7 +51,7 @@ func (f *Layout) Read(file []byte) (rows []Row, ignored []string, err error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	text := string(textfile.Lines(plain))
+	text := string(plain)
 	lines := splitLines(text)
 	at := f.findHeader(lines)
 	if at < 0 {

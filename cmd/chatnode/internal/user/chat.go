@@ -15,6 +15,7 @@ import (
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
 	"github.com/chatnode/chatnode/cmd/chatnode/tui"
 	"github.com/chatnode/chatnode/internal/humanize"
+	"github.com/chatnode/chatnode/internal/textfile"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -159,7 +160,9 @@ func (s *lineChat) run(ctx context.Context, from chat.Seq) error {
 				return l.err
 			}
 			s.markPrinted(from)
-			if err := s.line(strings.TrimRight(l.text, "\r")); errors.Is(err, errQuit) {
+			if err := textfile.Check([]byte(l.text)); err != nil {
+				s.complain(err)
+			} else if err := s.line(strings.TrimRight(l.text, "\r")); errors.Is(err, errQuit) {
 				return nil
 			} else if err != nil {
 				s.complain(err)

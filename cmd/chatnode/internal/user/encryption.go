@@ -16,7 +16,6 @@ import (
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
 	"github.com/chatnode/chatnode/cmd/chatnode/tui"
 	"github.com/chatnode/chatnode/internal/humanize"
-	"github.com/chatnode/chatnode/internal/textfile"
 	"github.com/chatnode/chatnode/sealed"
 )
 
@@ -143,7 +142,7 @@ func deviceNews(dir *deviceDir, st *client.DeviceStatus) (news []string) {
 		return nil
 	}
 	b, _ := dir.Get(toldFile) // on failure, the devices are reported again
-	toldMS, _ := strconv.ParseInt(textfile.Word(b), 10, 64)
+	toldMS, _ := strconv.ParseInt(strings.TrimSpace(string(b)), 10, 64)
 	newestMS := toldMS
 	for _, d := range st.Devices[own+1:] {
 		if d.TimeMS > toldMS && d.By != st.Own {

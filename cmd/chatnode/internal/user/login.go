@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
+	"github.com/chatnode/chatnode/auth/secretfile"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/adminclient"
@@ -168,8 +169,7 @@ func (a *app) begin(cmd *cobra.Command, base, path string, body map[string]strin
 	return a.Printf("signed in as %s at %s\n", s.User, base)
 }
 
-// lines returns a size-limited reader for standard input, which may be in any encoding that a password file may be in.
-// It reads ahead, so a command's prompts share it.
+// lines returns a size-limited reader for standard input. It reads ahead, so a command's prompts share it.
 func (a *app) lines() *bufio.Reader {
 	if a.input == nil {
 		a.input = bufio.NewReader(textfile.NewReader(io.LimitReader(a.Stdin, 8<<10)))
@@ -199,7 +199,7 @@ func (a *app) readPassword(cmd *cobra.Command, prompt string) (string, error) {
 		if err != nil {
 			return "", fmt.Errorf("cannot read the password file: %w", err)
 		}
-		return textfile.Word(b), nil
+		return secretfile.Word(b), nil
 	}
 	if f, ok := a.Stdin.(*os.File); ok && term.IsTerminal(int(f.Fd())) {
 		fmt.Fprint(a.Stderr, prompt)

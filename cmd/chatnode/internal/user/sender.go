@@ -15,6 +15,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
+	"github.com/chatnode/chatnode/internal/textfile"
 )
 
 // sender holds the state of one chatnode send command.
@@ -203,6 +204,11 @@ func (s *sender) lines(parent context.Context) error {
 
 // line sends one line asynchronously, and calls the function `stop` if sending fails.
 func (s *sender) line(ctx context.Context, l typed, stop func()) {
+	if err := textfile.Check([]byte(l.text)); err != nil {
+		s.fail(fmt.Errorf("line %d: %w", l.number, err))
+		stop()
+		return
+	}
 	m := s.m
 	m.Text, m.ID = l.text, s.id(l.number)
 	s.out.Add(1)

@@ -18,7 +18,7 @@ func (s *sender) streamInput(ctx context.Context) error {
 	defer stream.Abort()
 	copied := make(chan error, 1)
 	go func() { // a blocked read cannot be interrupted, so this goroutine may outlive the command
-		_, err := io.Copy(stream, textfile.NewReader(s.app.Stdin))
+		_, err := io.Copy(stream, textfile.Checked(textfile.NewReader(s.app.Stdin)))
 		copied <- err
 	}()
 	select {

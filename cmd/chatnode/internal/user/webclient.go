@@ -96,14 +96,15 @@ func (a *app) claimPort(port int, base string) error {
 		return errors.New("cannot save which local port belongs to this server, because there is no configuration directory: set HOME or XDG_CONFIG_HOME")
 	}
 	file := filepath.Join(a.ConfigDir(), "pages", strconv.Itoa(port))
-	switch b, err := textfile.ReadFile(file); {
+	b, err := textfile.ReadFile(file)
+	switch assigned := strings.TrimSpace(string(textfile.Decode(b))); {
 	case errors.Is(err, fs.ErrNotExist):
 		if err := os.MkdirAll(filepath.Dir(file), 0o700); err != nil {
 			return err
 		}
 		return atomicfile.WriteFile(disk.Personal, file, []byte(base+"\n"), 0o600)
-	case err == nil && textfile.Word(b) != base:
-		return fmt.Errorf("port %d is already assigned to the server %s: choose another --port", port, textfile.Word(b))
+	case err == nil && assigned != base:
+		return fmt.Errorf("port %d is already assigned to the server %s: choose another --port", port, assigned)
 	default:
 		return err
 	}

@@ -203,7 +203,11 @@ func (x *export) scan(ctx context.Context, t *source.Tally) error {
 			continue
 		}
 		var l line
-		if source.Lenient(json.Unmarshal(text, &l)) != nil {
+		isJSON := source.Lenient(json.Unmarshal(text, &l)) == nil
+		if err := textfile.Check(text); err != nil && (isJSON || number == 1) { // otherwise the line is merely damaged
+			return fmt.Errorf("%s, line %d: %w", x.file.Name, number, err)
+		}
+		if !isJSON {
 			t.Add(badLine, 1, fmt.Sprintf("line %d", number))
 			broken = number
 			continue

@@ -30,7 +30,7 @@ func each[T any](f *archive.File, fn func(*T)) error {
 	r, err := f.Open()
 	if err == nil {
 		defer r.Close()
-		err = decode(textfile.NewReader(r), fn)
+		err = decode(textfile.Checked(textfile.NewReader(r)), fn)
 	}
 	switch {
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):

@@ -1,12 +1,18 @@
-package textfile
+// Package secretfile derives a secret from the content of its file: the auth secret, a join token, a password or a credential for
+// another service. Such a file may hold text or random bytes.
+//
+// The derivation is a stored format. API keys, encrypted values and the hashes of passwords and tokens depend on it, so [Word],
+// [Readings] and [Marked] must never return anything else for the same file. Read all other files with the package textfile.
+package secretfile
 
 import (
 	"slices"
 	"strings"
 	"unicode"
-	"unicode/utf8"
 
 	"golang.org/x/text/unicode/norm"
+
+	"github.com/chatnode/chatnode/internal/textfile"
 )
 
 // Word gives what a person sees of a file that holds a single secret: without marks,
@@ -40,13 +46,13 @@ func Marked(word string) []string {
 // speaks against it.
 func Doubt(b []byte) string {
 	word, ok := seen(b)
-	if kind := kindOf([]byte(word)); kind != "" {
+	if kind := textfile.Format([]byte(word)); kind != "" {
 		return "it is " + kind + ", not plain text"
 	}
 	if !ok && word != "" {
 		return "it looks like UTF-16, but its raw bytes are used as the value: save it as UTF-8"
 	}
-	if quote := curly(word); quote != "" {
+	if quote := textfile.CurlyQuote(word); quote != "" {
 		return "it begins with " + quote + ", which is treated as part of the value"
 	}
 	return ""
@@ -55,9 +61,9 @@ func Doubt(b []byte) string {
 // seen gives the word of a text. It is not ok when bytes drawn at random could be such
 // a text, and "" when b is none.
 func seen(b []byte) (word string, ok bool) {
-	f, _ := formOf(b[:min(len(b), headMax)])
-	plain, err := Decode(b)
-	if err != nil || !utf8.Valid(plain) {
+	f := formOf(b)
+	plain, ok := f.decode(b)
+	if !ok {
 		return "", false
 	}
 	word = alike(strings.TrimFunc(string(plain), func(r rune) bool { return unicode.IsSpace(r) || invisible(r) }))
@@ -96,3 +102,6 @@ func (f form) wordEnd() rune {
 	}
 	return 0x700 // the alphabets of Europe and the Near East
 }
+
+// invisible reports whether nothing is drawn for r.
+func invisible(r rune) bool { return unicode.In(r, unicode.Cc, unicode.Cf, unicode.Zl, unicode.Zp) }
