@@ -56,7 +56,8 @@ func TestGoldenSigningKeys(t *testing.T) {
 func TestGoldenAcceptedKeys(t *testing.T) {
 	marks := []string{"", "\ufeff", "\xff\xfe", "\xfe\xff", "\xff\xfe\x00\x00", "\x00\x00\xfe\xff"}
 	pieces := slices.Concat(marks, []string{
-		" ", "\n", "\r", "\x00", "\n\x00", "\x00\n", "\r\x00\n\x00", "\u00a0", "\u200b", "u\u0308", "\xfc", "\xfc\x00", "\x04\x04", "\x6f\x6f", "\xd8\xd8", "\xfd\xff",
+		" ", "\n", "\r", "\x00", "\n\x00", "\x00\n", "\r\x00\n\x00", "\u00a0", "\u200b",
+		"u\u0308", "\xfc", "\xfc\x00", "\x04\x04", "\x6f\x6f", "\xd8\xd8", "\xfd\xff",
 	})
 	digest := sha256.New()
 	for _, pad := range [][2]string{{"", ""}, {"", "\x00"}, {"\x00", ""}, {"", "\x00\x00\x00"}, {"\x00\x00\x00", ""}} {

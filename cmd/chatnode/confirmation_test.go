@@ -17,7 +17,6 @@ func TestIrreversibleCommandsAsk(t *testing.T) {
 		"user delete bob":         "the user bob, and block",
 		"user delete bob --erase": "bob with all their messages",
 		"cluster changes disable": "have not received yet",
-		"changes disable":         "have not received yet",
 	} {
 		_, errs, code := runApp(t, nil, append(strings.Fields(command), "--addr", server.URL, "--token", "x")...)
 		if code != cli.ExitUsage || !strings.Contains(errs, want) || !strings.Contains(errs, "add --yes") {

@@ -77,24 +77,24 @@ func TestBundle(t *testing.T) {
 	}
 	key := runWith(t, operator, 0, "", "user", "add", "helper", "--bot")
 	runWith(t, home, 0, "", "send", "room", words, "--create") // no --addr
-	runWith(t, home, 0, "", "rename", "room", title)
-	runWith(t, home, 0, "", "search", words)
+	runWith(t, home, 0, "", "conversation", "rename", "room", title)
+	runWith(t, home, 0, "", "conversation", "search", words)
 	runWith(t, home, 1, password+" wrong", "login", "ann")
 	c.Nodes[2].Kill(t)
 
 	file := filepath.Join(t.TempDir(), "bundle.tgz")
-	runWith(t, nil, 1, "", "debug", "bundle", file, "--addr", addr, "--token", c.RoleToken(t, auth.RoleRead))
+	runWith(t, nil, 1, "", "cluster", "debug", "bundle", file, "--addr", addr, "--token", c.RoleToken(t, auth.RoleRead))
 	token := c.RoleToken(t, auth.RoleOperate)
 	var files map[string]string
 	clustertest.Until(t, "a bundle with the survivors", func() error { // on a busy machine a node may answer too late
 		os.Remove(file)
-		runWith(t, nil, 0, "", "debug", "bundle", file, "--addr", addr, "--token", token, "--profile", "1s")
+		runWith(t, nil, 0, "", "cluster", "debug", "bundle", file, "--addr", addr, "--token", token, "--profile", "1s")
 		if files = unpacked(t, file); files["missing.txt"] != "node-n3: the node is unreachable\n" {
 			return errors.New(files["missing.txt"])
 		}
 		return nil
 	})
-	runWith(t, operator, 1, "", "debug", "bundle", file) // it exists
+	runWith(t, operator, 1, "", "cluster", "debug", "bundle", file) // it exists
 	for name, want := range map[string]string{
 		"status.json": `"n3"`, "series-24h.json": "appends", "node-n1/events.json": "created a user account", "node-n2/metrics.txt": "chatnode_member_up",
 		"node-n2/settings.json": `"node_id": "n2"`, "node-n2/goroutine.pprof": "raftgroup", "node-n2/heap.pprof": "inuse_space", "node-n2/cpu.pprof": "cpu",

@@ -129,10 +129,10 @@ func TestManualHasCommandsAndFlags(t *testing.T) {
 		t.Fatal(errs)
 	}
 	for page, want := range map[string]string{
-		"chatnode":                   `.BR chatnode\-init (1)`,
-		"chatnode-start":             `\fB\-\-listen\-peer\fR \fIstring\fR` + "\naddress to listen on for other nodes and front\\-ends (default 127.0.0.1:7401)",
-		"chatnode-join":              "each new data directory\n", // and no name of this machine
-		"chatnode-join-token-rotate": `.BR chatnode\-join\-token (1)`,
+		"chatnode":               `.BR chatnode\-init (1)`,
+		"chatnode-start":         `\fB\-\-listen\-peer\fR \fIstring\fR` + "\naddress to listen on for other nodes and front\\-ends (default 127.0.0.1:7401)",
+		"chatnode-join":          "each new data directory\n", // and no name of this machine
+		"chatnode-cluster-certs": `.BR chatnode\-cluster (1)`,
 	} {
 		if b, err := os.ReadFile(filepath.Join(dir, page+".1")); !strings.Contains(string(b), want) {
 			t.Errorf("%s lacks %q: %v\n%s", page, want, err, b)

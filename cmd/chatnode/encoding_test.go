@@ -55,7 +55,7 @@ func TestInputAsItIsSaved(t *testing.T) {
 		if err := os.WriteFile(file, []byte(content), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if _, stderr, code := runApp(t, nil, "members", "--addr", c.Nodes[0].URL(), "--auth-secret-file", file); code != cli.ExitOK {
+		if _, stderr, code := runApp(t, nil, "nodes", "--addr", c.Nodes[0].URL(), "--auth-secret-file", file); code != cli.ExitOK {
 			t.Errorf("%s: %s", name, stderr)
 		}
 	}

@@ -73,18 +73,18 @@ func TestVideoIsMeasuredAndLosesItsLocation(t *testing.T) {
 		t.Errorf("the command printed %q", said)
 	}
 	var video chat.Attachment
-	if err := json.Unmarshal([]byte(d.run("", "files", "tea", "--json")), &video); err != nil {
+	if err := json.Unmarshal([]byte(d.run("", "conversation", "files", "tea", "--json")), &video); err != nil {
 		t.Fatal(err)
 	}
 	if video.Type != "video/webm" || video.Width != 32 || video.Height != 16 || video.DurationMS != 1000 {
 		t.Errorf("the video is %+v", video)
 	}
-	d.run("", "files", "tea", "--save", d.home)
+	d.run("", "conversation", "files", "tea", "--save", d.home)
 	if got, err := os.ReadFile(filepath.Join(d.home, "video.webm")); err != nil || bytes.Contains(got, []byte("+48.1234")) {
 		t.Errorf("the saved video has its location, or cannot be read: %v", err)
 	}
 	said, code := d.try(t.Context(), "", "send", "tea", "--file", samples+"gps-track.mp4")
-	if code == cli.ExitOK || !strings.Contains(said, "--keep-location") || strings.Contains(d.run("", "files", "tea"), "gps-track") {
+	if code == cli.ExitOK || !strings.Contains(said, "--keep-location") || strings.Contains(d.run("", "conversation", "files", "tea"), "gps-track") {
 		t.Errorf("a video with a GPS track: exit code %d: %s", code, said)
 	}
 	d.run("", "send", "tea", "--file", samples+"gps-track.mp4", "--keep-location")
@@ -101,7 +101,7 @@ func TestFileCommands(t *testing.T) {
 	d.run("", "send", "tea", "two files", "--create", "--file", pot, "--file", profile)
 	d.run("", "send", "tea", "--file", pot, "--shrink")
 
-	lines := strings.Split(strings.TrimSpace(d.run("", "files", "tea", "--json")), "\n")
+	lines := strings.Split(strings.TrimSpace(d.run("", "conversation", "files", "tea", "--json")), "\n")
 	var shrunk struct {
 		Seq chat.Seq
 		chat.Attachment
@@ -116,7 +116,7 @@ func TestFileCommands(t *testing.T) {
 	d.write(".profile", []byte("mine"))
 	d.write("a pot.jpg", []byte("mine"))
 	for range 2 { // the second time all is there already
-		d.run("", "files", "tea", "2", "--save", d.home)
+		d.run("", "conversation", "files", "tea", "2", "--save", d.home)
 	}
 	d.wantFile(".profile", []byte("mine"))
 	d.wantFile("_.profile", []byte("theirs"))
@@ -171,7 +171,9 @@ func interruptedTransfers(t *testing.T, d desk) {
 	}))
 	defer proxy.Close()
 	d.addr = proxy.URL
-	for _, args := range [][]string{{"send", "tea", "--file", d.write("film", data)}, {"files", "tea", "5", "--save", filepath.Join(d.home, "films")}} {
+	for _, args := range [][]string{
+		{"send", "tea", "--file", d.write("film", data)}, {"conversation", "files", "tea", "5", "--save", filepath.Join(d.home, "films")},
+	} {
 		ctx, stop := context.WithCancel(t.Context())
 		interrupt.Store(&stop)
 		if said, code := d.try(ctx, "", args...); code != cli.ExitFailure || !strings.Contains(said, "run the same command again to resume") {

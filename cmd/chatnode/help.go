@@ -12,11 +12,10 @@ import (
 	"github.com/chatnode/chatnode/internal/units"
 )
 
-// setHelp makes the help show only current spellings, and fits that of root on one screen.
+// setHelp adds the topics of flags to the help, and fits that of root on one screen.
 func setHelp(root *cobra.Command) {
 	help, usage := root.HelpFunc(), root.UsageFunc()
 	root.SetHelpFunc(func(cmd *cobra.Command, args []string) {
-		cmd = current(cmd)
 		cmd.InitDefaultHelpFlag()
 		units.ExtendFlags(cmd.Flags()) // so that cobra's own flag is listed like the others
 		if flags := server.TopicHelp(cmd, cmd.Flags().Arg(0)); flags != "" {
@@ -30,9 +29,6 @@ func setHelp(root *cobra.Command) {
 			printOverview(root)
 			return nil
 		}
-		aliases := cmd.Aliases // they exist only so that names from earlier releases keep working
-		cmd.Aliases = nil
-		defer func() { cmd.Aliases = aliases }()
 		return usage(cmd)
 	})
 }

@@ -1,7 +1,9 @@
 package main
 
 import (
+	"io/fs"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -50,8 +52,8 @@ func exampleArgs(t *testing.T, line string) []string {
 
 func TestExamplesParse(t *testing.T) {
 	for _, owner := range allCommands(rootCommand(new(cli.App))) {
-		if current(owner) != owner {
-			continue // an earlier spelling shows the help of the current one
+		if commandName(owner) != "" && slices.Contains([]string{"join-token", "certs", "test-email"}, strings.Fields(commandName(owner))[0]) {
+			continue // their examples name the same commands under "cluster"
 		}
 		for line := range strings.Lines(owner.Example) {
 			if line = strings.TrimSpace(line); line == "" || strings.HasPrefix(line, "#") {
@@ -66,22 +68,19 @@ func TestExamplesParse(t *testing.T) {
 			}
 			if err != nil {
 				t.Errorf("example %q: %v", line, err)
-			} else if !strings.Contains(line, cmd.CommandPath()) || current(cmd) != cmd || !strings.HasPrefix(cmd.CommandPath(), owner.CommandPath()) {
-				t.Errorf("example %q does not use the current name of %s or of a subcommand", line, owner.CommandPath())
+			} else if !strings.Contains(line, cmd.CommandPath()) || !strings.HasPrefix(cmd.CommandPath(), owner.CommandPath()) {
+				t.Errorf("example %q does not use the name of %s or of a subcommand", line, owner.CommandPath())
 			}
 		}
 	}
 }
 
-// TestReleasedNamesResolve protects scripts that were written for an earlier release.
+// TestReleasedNamesResolve protects scripts that were written for the latest release.
 func TestReleasedNamesResolve(t *testing.T) {
-	var list []byte
-	for _, r := range recordedReleases(t)[2:] { // the lists begin with 0.3.0
-		commands, err := os.ReadFile("testdata/commands-" + r.version + ".txt")
-		if err != nil {
-			t.Fatal(err)
-		}
-		list = append(list, commands...)
+	releases := recordedReleases(t)
+	list, err := os.ReadFile("testdata/commands-" + releases[len(releases)-1].version + ".txt")
+	if err != nil {
+		t.Fatal(err)
 	}
 	root := rootCommand(new(cli.App))
 	for line := range strings.Lines(string(list)) {
@@ -104,25 +103,25 @@ func TestReleasedNamesResolve(t *testing.T) {
 	}
 }
 
-func TestHelpShowsOnlyCurrentNames(t *testing.T) {
-	for _, tt := range []struct{ line, want, hidden string }{
-		{"members", "chatnode nodes", "members"},
-		{"handover", "chatnode conversation transfer-ownership", "handover"},
-		{"transfer", "chatnode groups transfer-leadership", "Aliases"},
-		{"device let-in", "chatnode account device approve", "let-in"},
-		{"device code", "chatnode account device safety-number", "device code"},
-		{"unregister", "chatnode account delete", "unregister"},
-		{"export private", "chatnode export encrypted", "private"},
-		{"send --private", "--encrypted", "--private"},
-		{"invite --reader", "--read-only", "--reader"},
-		{"alter --keep 1h", "--retention", "--keep"},
-		{"invite --take-back x", "--revoke", "take-back"},
-		{"login --company", "--sso", "--company"},
-		{"hook --end --notices", "--notifications", "--notices"},
-	} {
-		out, errs, code := runApp(t, nil, strings.Fields(tt.line+" --help")...)
-		if code != cli.ExitOK || !strings.Contains(out, tt.want) || strings.Contains(out, tt.hidden) {
-			t.Errorf("chatnode %s --help exited with %d; want %q and not %q in:\n%s%s", tt.line, code, tt.want, tt.hidden, out, errs)
+// Messages and deployment files tell people what to run. Those in fsm are replicated, so their commands must stay.
+func TestAdvisedCommandsExist(t *testing.T) {
+	root := rootCommand(new(cli.App))
+	advice := regexp.MustCompile("(?:(?:`|[Rr]un:? |[Ss]ee |[Uu]se |with |<code[^>]*>)chatnode |\\{Command\\}>)([a-z][a-z-]+)")
+	for _, dir := range []string{"cmd/chatnode", "deploy", "fsm", "internal", "node", "service", "shard", "web/static/js/console"} {
+		err := filepath.WalkDir(filepath.Join(repository, dir), func(path string, entry fs.DirEntry, err error) error {
+			if err != nil || !entry.Type().IsRegular() || strings.HasSuffix(path, "_test.go") {
+				return err
+			}
+			content, err := os.ReadFile(path)
+			for _, match := range advice.FindAllSubmatch(content, -1) {
+				if name := string(match[1]); name != "help" && cli.Subcommand(root, name) == nil {
+					t.Errorf("%s names the command %q, which does not exist", path, name)
+				}
+			}
+			return err
+		})
+		if err != nil {
+			t.Fatal(err)
 		}
 	}
 }

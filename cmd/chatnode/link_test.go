@@ -21,20 +21,20 @@ func TestLinksSelectTheirServer(t *testing.T) {
 	operator := []string{"CHATNODE_ADDR=" + addr, "CHATNODE_AUTH_SECRET=" + clustertest.Secret}
 
 	invitation := linkIn(runWith(t, operator, cli.ExitOK, "", "user", "invite"))
-	runWith(t, []string{ann}, cli.ExitOK, "\ufeff"+password, "register", "ann", "--invitation", invitation)
+	runWith(t, []string{ann}, cli.ExitOK, "\ufeff"+password, "account", "register", "ann", "--invitation", invitation)
 	runWith(t, []string{ann}, cli.ExitOK, password, "login", "ann") // the byte-order mark is not part of the password
-	runWith(t, []string{ann}, cli.ExitOK, "", "create", "tea")
-	runWith(t, []string{ann}, cli.ExitOK, "", "update", "tea", "--retention", "30d")
-	invitation = linkIn(runWith(t, []string{ann}, cli.ExitOK, "", "invite", "tea", "--expires", "1w"))
-	if out := runWith(t, []string{bob}, cli.ExitOK, password, "register", "bob", "--invitation", invitation); !strings.Contains(out, "joined tea") {
+	runWith(t, []string{ann}, cli.ExitOK, "", "conversation", "create", "tea")
+	runWith(t, []string{ann}, cli.ExitOK, "", "conversation", "update", "tea", "--retention", "30d")
+	invitation = linkIn(runWith(t, []string{ann}, cli.ExitOK, "", "conversation", "invite", "tea", "--expires", "1w"))
+	if out := runWith(t, []string{bob}, cli.ExitOK, password, "account", "register", "bob", "--invitation", invitation); !strings.Contains(out, "joined tea") {
 		t.Errorf("register printed %q", out)
 	}
 
-	runWith(t, []string{ann}, cli.ExitOK, "", "create", "cake")
-	invitation = linkIn(runWith(t, []string{ann}, cli.ExitOK, "", "invite", "cake"))
+	runWith(t, []string{ann}, cli.ExitOK, "", "conversation", "create", "cake")
+	invitation = linkIn(runWith(t, []string{ann}, cli.ExitOK, "", "conversation", "invite", "cake"))
 	app := &cli.App{Environ: []string{bob}}
 	if err := errors.Join(app.SaveSession("http://127.0.0.1:1", client.Grant{User: "bob"}), app.SaveAddress("http://127.0.0.1:1")); err != nil {
 		t.Fatal(err)
 	}
-	runWith(t, []string{bob}, cli.ExitOK, "", "accept", invitation)
+	runWith(t, []string{bob}, cli.ExitOK, "", "conversation", "accept", invitation)
 }

@@ -4,8 +4,7 @@
 // Run "chatnode dev" to start a development server, and "chatnode --help" to list the commands. The full reference is
 // docs/reference/cli.md.
 //
-// Commands write results to standard output, and logs and errors to standard error. Scripts depend on the names of
-// commands and flags, so a renamed one keeps its old name as a hidden alias, and a moved one declares it in [cli.Command].
+// Commands write results to standard output, and logs and errors to standard error.
 package main
 
 import (

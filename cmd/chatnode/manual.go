@@ -28,8 +28,7 @@ func manualCommand() *cobra.Command {
 
 func writeManual(dir string, root *cobra.Command) error {
 	pages := []*cobra.Command{root}
-	// Earlier spellings keep their pages. They come first, so that "cluster webhook" overwrites "cluster-webhook".
-	for _, top := range slices.Concat(movedCommands(root), shownCommands(root)) {
+	for _, top := range shownCommands(root) {
 		pages = append(pages, allCommands(top)...)
 	}
 	for _, cmd := range pages {

@@ -87,10 +87,10 @@ func createCrowd(t *testing.T, c *clustertest.Cluster) {
 			t.Fatalf("%.80q exits with %d and prints %q, want %q", args, code, stderr, want)
 		}
 	}
-	run("", "create", "crowd", "--channel", "--members-max", "1")
+	run("", "conversation", "create", "crowd", "--channel", "--members-max", "1")
 	run("can raise its setting members_max up to 100000", "send", "crowd", "hello", "--member", "bob")
-	run("--members-max must be", "update", "crowd", "--members-max", "0")
-	run("", "update", "crowd", "--members-max", "100000")
+	run("--members-max must be", "conversation", "update", "crowd", "--members-max", "0")
+	run("", "conversation", "update", "crowd", "--members-max", "100000")
 	ann := &adminclient.Client{Base: c.Nodes[0].URL(), Token: client.StaticToken(c.Token(t, "ann"))}
 	for batch := range 6 {
 		changes := make([]map[string]string, 100)

@@ -64,7 +64,7 @@ func (m *machine) letIn(guest *machine, change func(string) string) (host, joine
 	keyboard, types := io.Pipe()
 	var wg sync.WaitGroup
 	wg.Go(func() {
-		_, joined = guest.start(strings.NewReader(""), shows, "device", "join")
+		_, joined = guest.start(strings.NewReader(""), shows, "account", "device", "join")
 		shows.Close()
 	})
 	wg.Go(func() {
@@ -75,7 +75,7 @@ func (m *machine) letIn(guest *machine, change func(string) string) (host, joine
 			}
 		}
 	})
-	_, host = m.start(keyboard, io.Discard, "device", "approve")
+	_, host = m.start(keyboard, io.Discard, "account", "device", "approve")
 	keyboard.Close()
 	wg.Wait()
 	return host, joined
@@ -96,10 +96,10 @@ func TestPrivateConversations(t *testing.T) {
 	c.WaitHealthy(t)
 	on := func(user string) *machine { return &machine{t, c, user, t.TempDir()} }
 	ann, bob, cas := on("ann"), on("bob"), on("cas")
-	ann.run(cli.ExitFailure, "bob cannot join", "", "create", "plans", "--encrypted", "--member", "bob")
-	bob.ok("(this device)", "device")
-	cas.ok("(this device)", "device", "list")
-	ann.ok("has not been independently audited", "create", "plans", "--encrypted", "--member", "bob,cas")
+	ann.run(cli.ExitFailure, "bob cannot join", "", "conversation", "create", "plans", "--encrypted", "--member", "bob")
+	bob.ok("(this device)", "account", "device")
+	cas.ok("(this device)", "account", "device", "list")
+	ann.ok("has not been independently audited", "conversation", "create", "plans", "--encrypted", "--member", "bob,cas")
 	ann.run(cli.ExitFailure, "add --encrypted", "", "chat", "plans")
 	ann.run(cli.ExitFailure, "add --encrypted", "", "send", "plans", canary)
 
@@ -117,11 +117,11 @@ func TestPrivateConversations(t *testing.T) {
 	bob.run(cli.ExitOK, "#3", "two\n/edit two "+canary+"\n/react #3 👍\n/search "+canary+"\n/quit\n", "chat", "--encrypted", "plans")
 	bob.ok("d~~ann~bob", "chat")
 	bob.run(cli.ExitOK, "Members who can read it: ann, bob, cas.", "/encryption\n/quit\n", "chat", "--encrypted", "plans")
-	bob.run(cli.ExitOK, "Members who can read it: ann, bob, cas.", "/private\n/quit\n", "chat", "--private", "plans") // the names in 0.3.0
+	bob.run(cli.ExitOK, "Members who can read it: ann, bob, cas.", "/encryption\n/quit\n", "chat", "--encrypted", "plans")
 
 	c.Nodes[1].Kill(t)
 	ann.run(cli.ExitOK, "members: ann, bob\n", "/remove cas\nthree "+canary+"\n/who\n/quit\n", "chat", "--encrypted", "plans")
-	if out := cas.ok("ann removed cas", "history", "--encrypted", "plans"); strings.Contains(out, canary) {
+	if out := cas.ok("ann removed cas", "tail", "--encrypted", "plans"); strings.Contains(out, canary) {
 		t.Errorf("a former member still reads messages:\n%s", out)
 	}
 	report(ann, on("judge"), canary)
@@ -166,7 +166,7 @@ func changeDevices(ann, bob *machine, on func(user string) *machine, canary stri
 			}
 		}
 	}
-	laptop.run(cli.ExitFailure, "chatnode device join", "", "tail", "--encrypted", "plans")
+	laptop.run(cli.ExitFailure, "chatnode account device join", "", "tail", "--encrypted", "plans")
 	if host, joined := bob.letIn(laptop, func(string) string { return "nonsense" }); host != cli.ExitFailure || joined != cli.ExitFailure {
 		t.Fatalf("with a wrong code they end with %d and %d", host, joined)
 	}
@@ -175,30 +175,30 @@ func changeDevices(ann, bob *machine, on func(user string) *machine, canary stri
 	}
 	readsAll(laptop)
 	laptop.ok("direct "+canary, "tail", "d~~ann~bob")
-	saved := strings.TrimSpace(laptop.ok("", "files", "--encrypted", "plans", "--save", t.TempDir()))
+	saved := strings.TrimSpace(laptop.ok("", "conversation", "files", "--encrypted", "plans", "--save", t.TempDir()))
 	if b, err := os.ReadFile(saved); string(b) != canary {
 		t.Errorf("the file is %q, %v", b, err)
 	}
 
-	code, phone := laptop.ok("shown only once", "device", "recovery"), on("bob")
-	bob.ok("A recovery code can now read", "device")
-	phone.run(cli.ExitFailure, "7 groups", "1234", "device", "recover")
-	phone.run(cli.ExitOK, "is linked", "\ufeff"+strings.TrimSpace(code)+"\r\n", "device", "recover")
-	own := regexp.MustCompile(`(?m)^(\w+) .*this device`).FindStringSubmatch(laptop.ok("", "device"))[1]
-	laptop.run(cli.ExitFailure, "not one of your other", "", "device", "remove", own)
-	phone.ok("cannot decrypt new messages", "device", "remove", own)
-	laptop.run(cli.ExitFailure, "chatnode device join", "", "send", "--encrypted", "plans", "still here")
+	code, phone := laptop.ok("shown only once", "account", "device", "recovery"), on("bob")
+	bob.ok("A recovery code can now read", "account", "device")
+	phone.run(cli.ExitFailure, "7 groups", "1234", "account", "device", "recover")
+	phone.run(cli.ExitOK, "is linked", "\ufeff"+strings.TrimSpace(code)+"\r\n", "account", "device", "recover")
+	own := regexp.MustCompile(`(?m)^(\w+) .*this device`).FindStringSubmatch(laptop.ok("", "account", "device"))[1]
+	laptop.run(cli.ExitFailure, "not one of your other", "", "account", "device", "remove", own)
+	phone.ok("cannot decrypt new messages", "account", "device", "remove", own)
+	laptop.run(cli.ExitFailure, "chatnode account device join", "", "send", "--encrypted", "plans", "still here")
 	readsAll(phone)
-	if theirs, his := ann.ok("", "device", "safety-number", "bob"), phone.ok("", "device", "safety-number"); theirs != his {
+	if theirs, his := ann.ok("", "account", "device", "safety-number", "bob"), phone.ok("", "account", "device", "safety-number"); theirs != his {
 		t.Errorf("ann finds %q for bob, and he %q", theirs, his)
 	}
 
 	fresh := on("bob")
-	fresh.run(cli.ExitFailure, "nothing was changed", "no\n", "device", "reset-keys")
-	fresh.run(cli.ExitOK, "only device", "yes\n", "device", "reset-keys")
+	fresh.run(cli.ExitFailure, "nothing was changed", "no\n", "account", "device", "reset-keys")
+	fresh.run(cli.ExitOK, "only device", "yes\n", "account", "device", "reset-keys")
 	fresh.ok("cannot be decrypted on this device", "tail", "--encrypted", "plans")
 	fresh.ok(`"unreadable":true`, "tail", "--encrypted", "plans", "--json")
-	phone.ok("Your keys were reset from another device", "device")
+	phone.ok("Your keys were reset from another device", "account", "device")
 	ann.run(cli.ExitOK, "reset their keys", "/approve bob\n/quit\n", "chat", "--encrypted", "plans")
 	readsAll(fresh)
 	fresh.ok("", "send", "--encrypted", "plans", "back "+canary)
@@ -212,8 +212,8 @@ func changeDevices(ann, bob *machine, on func(user string) *machine, canary stri
 		fresh.run(cli.ExitFailure, "chmod 700", "", "tail", "--encrypted", "plans")
 		fresh.run(cli.ExitFailure, "add --encrypted", "", "send", "plans", canary, "--create")
 	}
-	fresh.run(cli.ExitOK, "The keys were deleted", "yes\n", "device", "forget")
-	fresh.run(cli.ExitFailure, "chatnode device join", "", "tail", "--encrypted", "plans")
+	fresh.run(cli.ExitOK, "The keys were deleted", "yes\n", "account", "device", "forget")
+	fresh.run(cli.ExitFailure, "chatnode account device join", "", "tail", "--encrypted", "plans")
 }
 
 // watchNotices has a browser of a user told of messages.

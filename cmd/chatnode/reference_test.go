@@ -24,7 +24,7 @@ const referenceIntro = `# Command-line reference
 <!-- Generated from cmd/chatnode. Do not edit. To regenerate: go test ./cmd/chatnode -run TestCLIReference -update -->
 
 This page lists every command of the chatnode CLI. To see the same text in a terminal, run "chatnode COMMAND --help".
-The [spellings of earlier releases](#earlier-spellings) keep working. "chatnode --version" prints the version.
+"chatnode --version" prints the version.
 
 Commands exit with status 0 on success, 1 on failure and 2 for an invalid command line. A node or front-end exits with status 75 after a
 temporary failure, when a restart may succeed. "chatnode status" has [its own exit statuses](#chatnode-status).
@@ -53,8 +53,8 @@ type reference struct {
 
 func cliReference() string {
 	root := rootCommand(new(cli.App))
-	connection, _, _ := root.Find([]string{"whoami"}) // these two commands have only the shared flags
-	client, _, _ := root.Find([]string{"accept"})
+	connection, _, _ := root.Find([]string{"account", "whoami"}) // these two commands have only the shared flags
+	client, _, _ := root.Find([]string{"conversation", "accept"})
 	r := &reference{connection: connection.Flags(), client: client.Flags()}
 	groups := append(slices.Clone(root.Groups()), &cobra.Group{Title: "Other Commands:"})
 	commandsOf := func(g *cobra.Group) []*cobra.Command {
@@ -85,27 +85,7 @@ func cliReference() string {
 			}
 		}
 	}
-	r.earlierSpellings(root)
 	return r.String()
-}
-
-func (r *reference) earlierSpellings(root *cobra.Command) {
-	r.WriteString("\n## Earlier spellings\n\nThese spellings keep working, with the same flags, subcommands and output, and some messages still use them. " +
-		"With chatnode 0.6.0, use the first spelling of a command that has moved.\n\n| Earlier spelling | Command |\n|---|---|\n")
-	var moved []*cobra.Command // their aliases are listed under the earlier spelling
-	for _, earlier := range movedCommands(root) {
-		moved = append(moved, allCommands(current(earlier))...)
-	}
-	for _, cmd := range allCommands(root) {
-		names := cmd.Aliases
-		if cmd.Annotations[movedTo] != "" {
-			names = slices.Concat([]string{cmd.Name()}, names)
-		} else if len(names) == 0 || slices.Contains(moved, cmd) {
-			continue
-		}
-		parent := strings.TrimSuffix(commandName(cmd), cmd.Name())
-		fmt.Fprintf(r, "| `%s%s` | [`%s`](#%s) |\n", parent, strings.Join(names, "`, `"+parent), commandName(current(cmd)), pageName(current(cmd)))
-	}
 }
 
 func (r *reference) command(cmd *cobra.Command) {

@@ -43,13 +43,13 @@ func TestExitCodes(t *testing.T) {
 		{[]string{"status"}, 2, "no credentials found"},
 		{[]string{"status", "--auth-secret-file", filepath.Join(t.TempDir(), "none")}, 2, "secret"},
 		{[]string{"status", "--addr", "127.0.0.1:1", "--token", "x"}, 2, "cannot reach the node"},
-		{[]string{"transfer", "many", "n1", "--token", "x"}, cli.ExitUsage, "valid Raft group number"},
-		{[]string{"email", "http://127.0.0.1:1/#reset=x"}, cli.ExitUsage, "expected an email address"},
+		{[]string{"groups", "transfer-leadership", "many", "n1", "--token", "x"}, cli.ExitUsage, "valid Raft group number"},
+		{[]string{"account", "email", "http://127.0.0.1:1/#reset=x"}, cli.ExitUsage, "expected an email address"},
 		{[]string{"user", "add", "b", "--bot", "--admin"}, cli.ExitUsage, "cannot be used with --bot"},
 		{[]string{"groups", "add", "0"}, cli.ExitUsage, "from 1 to 1024"},
 		{[]string{"groups", "isolate", "town", "--slot", "7"}, cli.ExitUsage, "usage: chatnode groups isolate CONV"},
 		{[]string{"groups", "move", "--slot", "4096", "2"}, cli.ExitUsage, "0 to 4095"},
-		{[]string{"members", "--data-dir", filepath.Join(t.TempDir(), "none"), "--token", "x"}, cli.ExitFailure, "no node is running"},
+		{[]string{"nodes", "--data-dir", filepath.Join(t.TempDir(), "none"), "--token", "x"}, cli.ExitFailure, "no node is running"},
 	}
 	for _, tt := range tests {
 		out, errs, code := runApp(t, nil, tt.args...)

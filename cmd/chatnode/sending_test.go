@@ -115,7 +115,7 @@ func TestMembersAreNotPassedOver(t *testing.T) {
 		{user: "dan", args: []string{"send", "room", "x"}, code: cli.ExitFailure, stderr: "not a member"},
 		{user: "eve", args: []string{"send", "none", "--create", "--file", "missing.txt"}, code: cli.ExitFailure, stderr: "does not exist"},
 		{user: "ann", args: []string{"send", "room", "x", "--token", annToken, "--user", "bob"}, code: cli.ExitFailure, stderr: "token belongs to"},
-		{user: "ann", args: []string{"profile", "--token", annToken, "--user", "bob"}, code: cli.ExitFailure, stderr: "token belongs to"},
+		{user: "ann", args: []string{"account", "profile", "--token", annToken, "--user", "bob"}, code: cli.ExitFailure, stderr: "token belongs to"},
 		{user: "eve", args: []string{"send", "none", "9"}, code: cli.ExitFailure, stderr: "--create"},
 	}
 	for _, s := range steps { // in order: each builds on those before

@@ -27,6 +27,8 @@ var synonyms = map[string][]string{
 	"ls": {"list", "browse"}, "list": {"browse"}, "add": {"create", "set"}, "create": {"add", "set"}, "new": {"add", "create"},
 	"rm": {"remove", "delete", "revoke"}, "remove": {"delete", "revoke"}, "delete": {"remove", "revoke"},
 	"2fa": {"two-factor", "reset-two-factor"}, "mfa": {"two-factor", "reset-two-factor"},
+	"members": {"nodes"}, "history": {"tail"}, "invites": {"list-invites"},
+	"transfer": {"transfer-leadership", "transfer-ownership"}, "handover": {"transfer-ownership"}, "alter": {"update"}, "hook": {"webhook"},
 
 	"port": {"listen-client", "addr"}, "host": {"listen-client", "addr"}, "addr": {"listen-client"}, "bind": {"listen-client"}, "url": {"addr"},
 	"verbose": {"log-level"}, "v": {"log-level", "version"}, "V": {"version"}, "force": {"yes"},
@@ -67,12 +69,12 @@ func didYouMean(names []string) string {
 	return ": did you mean " + strings.Join(names[:min(len(names), suggestionsMax)], " or ") + "?"
 }
 
-// similarCommands returns the current spellings of the commands that word may stand for after parent.
+// similarCommands returns the commands that word may stand for after parent.
 func similarCommands(parent *cobra.Command, word string) []string {
 	root := parent.Root()
-	near := slices.DeleteFunc(slices.Clone(parent.Commands()), func(sub *cobra.Command) bool { return sub.Hidden && current(sub) == sub })
+	near := slices.DeleteFunc(slices.Clone(parent.Commands()), func(sub *cobra.Command) bool { return sub.Hidden })
 	if word == "list" && strings.HasPrefix(parent.Short, "List") { // parent lists without a subcommand
-		return []string{commandName(current(parent))}
+		return []string{commandName(parent)}
 	}
 	var related, top []*cobra.Command
 	if parent == root {
@@ -82,25 +84,30 @@ func similarCommands(parent *cobra.Command, word string) []string {
 	} else if noun := confusedWith[commandName(parent)]; noun != "" {
 		related, top = cli.Subcommand(root, noun).Commands(), shownCommands(root)
 	}
+	if name := hyphenated(related, word); name != "" {
+		return []string{name}
+	}
 	equal := func(name string) bool { return name == word }
+	isSynonym := func(name string) bool { return slices.Contains(synonyms[word], name) }
 	resembles := func(name string) bool { return spelling.Resembles(word, name) }
 	twoEdits := parent.SuggestionsFor(word)
 	for _, rule := range []struct {
 		among   []*cobra.Command
 		matches func(name string) bool
 	}{
-		{near, func(name string) bool { return slices.Contains(synonyms[word], name) }},
-		{near, resembles},
+		{near, isSynonym},
 		{related, equal},
+		{near, resembles},
 		{top, equal},
+		{related, isSynonym},
 		{near, func(name string) bool { return len(word) >= prefixLettersMin && strings.HasPrefix(name, word) }},
 		{related, resembles},
 		{near, func(name string) bool { return len(word) >= twoEditsLettersMin && slices.Contains(twoEdits, name) }},
 	} {
 		var found []string
 		for _, cmd := range rule.among {
-			if rule.matches(cmd.Name()) || slices.ContainsFunc(cmd.Aliases, rule.matches) {
-				found = append(found, commandName(current(cmd)))
+			if rule.matches(cmd.Name()) {
+				found = append(found, commandName(cmd))
 			}
 		}
 		if len(found) > 0 {
@@ -108,6 +115,16 @@ func similarCommands(parent *cobra.Command, word string) []string {
 		}
 	}
 	return nil
+}
+
+// hyphenated returns the command among subcommands that word names together with its noun, as in cluster-webhook or join-channel.
+func hyphenated(subcommands []*cobra.Command, word string) string {
+	for _, cmd := range subcommands {
+		if noun := cmd.Parent().Name(); word == noun+"-"+cmd.Name() || word == cmd.Name()+"-"+noun || word == cmd.Name()+"-"+confusedWith[noun] {
+			return commandName(cmd)
+		}
+	}
+	return ""
 }
 
 // similarFlags returns the flags of cmd that an unknown flag may stand for.

@@ -9,10 +9,7 @@ import (
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
 )
 
-// movedTo annotates the hidden command that serves an earlier spelling. Its value is the current spelling.
-const movedTo = "moved-to"
-
-// addCommands builds the declared commands, and their earlier spellings. A parent must be declared before its subcommands.
+// addCommands builds the declared commands. A parent must be declared before its subcommands.
 func addCommands(root *cobra.Command, declared []cli.Command) {
 	for _, d := range declared {
 		cmd, parent := d.New(), root
@@ -22,15 +19,6 @@ func addCommands(root *cobra.Command, declared []cli.Command) {
 			}
 		}
 		addCommand(parent, cmd, d.Heading)
-		if d.Was == "" {
-			continue
-		}
-		cmd.Aliases = nil // they are earlier top-level names
-		earlier := d.New()
-		earlier.Use = d.Was + strings.TrimPrefix(cmd.Use, cmd.Name())
-		earlier.Hidden = true
-		earlier.Annotations = map[string]string{movedTo: commandName(cmd)}
-		addCommand(root, earlier, "")
 	}
 }
 
@@ -53,17 +41,6 @@ func rejectUnknownSubcommands(cmd *cobra.Command) {
 	}
 }
 
-// current returns the command of which cmd is an earlier spelling, or cmd itself.
-func current(cmd *cobra.Command) *cobra.Command {
-	if noun, name, moved := strings.Cut(cmd.Annotations[movedTo], " "); moved {
-		return cli.Subcommand(cli.Subcommand(cmd.Root(), noun), name)
-	}
-	if !cmd.HasParent() {
-		return cmd
-	}
-	return cli.Subcommand(current(cmd.Parent()), cmd.Name())
-}
-
 // commandName returns the words that follow "chatnode" to select cmd.
 func commandName(cmd *cobra.Command) string {
 	_, name, _ := strings.Cut(cmd.CommandPath(), " ")
@@ -81,9 +58,4 @@ func allCommands(cmd *cobra.Command) []*cobra.Command {
 
 func shownCommands(cmd *cobra.Command) []*cobra.Command {
 	return slices.DeleteFunc(slices.Clone(cmd.Commands()), func(sub *cobra.Command) bool { return !sub.IsAvailableCommand() })
-}
-
-// movedCommands returns the hidden commands that serve earlier spellings.
-func movedCommands(root *cobra.Command) []*cobra.Command {
-	return slices.DeleteFunc(slices.Clone(root.Commands()), func(sub *cobra.Command) bool { return sub.Annotations[movedTo] == "" })
 }

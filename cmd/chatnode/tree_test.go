@@ -38,12 +38,10 @@ func TestCommandsAreUnambiguous(t *testing.T) {
 	for _, parent := range allCommands(rootCommand(new(cli.App))) {
 		var taken []string
 		for _, cmd := range parent.Commands() {
-			for _, name := range slices.Concat([]string{cmd.Name()}, cmd.Aliases) {
-				if slices.Contains(taken, name) {
-					t.Errorf("%s has two subcommands named %s", parent.CommandPath(), name)
-				}
-				taken = append(taken, name)
+			if slices.Contains(taken, cmd.Name()) {
+				t.Errorf("%s has two subcommands named %s", parent.CommandPath(), cmd.Name())
 			}
+			taken = append(taken, cmd.Name())
 		}
 		if parent.HasParent() && len(parent.Groups()) > 0 && !parent.AllChildCommandsHaveGroup() {
 			t.Errorf("a subcommand of %s has no Heading", parent.CommandPath())
@@ -53,16 +51,13 @@ func TestCommandsAreUnambiguous(t *testing.T) {
 
 func TestEquivalentCommandLines(t *testing.T) {
 	same := map[string]string{
-		"--version":          "version",
-		"help":               "--help",
-		"help dev":           "dev --help",
-		"help start storage": "start --help storage",
-		"help backup list":   "backup --help",
-		"help certs enable":  "cluster certs enable --help",
-		"emoji":              "workspace emoji --help",
-	}
-	for _, earlier := range movedCommands(rootCommand(new(cli.App))) {
-		same[earlier.Name()+" --help"] = earlier.Annotations[movedTo] + " --help"
+		"--version":                 "version",
+		"help":                      "--help",
+		"help dev":                  "dev --help",
+		"help start storage":        "start --help storage",
+		"help backup list":          "backup --help",
+		"help cluster certs enable": "cluster certs enable --help",
+		"workspace emoji":           "workspace emoji --help",
 	}
 	for line, other := range same {
 		if got, want := outputOf(t, line), outputOf(t, other); got != want {
@@ -97,19 +92,24 @@ func TestSuggestions(t *testing.T) {
 		"serve":                   "dev or start",
 		"stauts --help":           "status",
 		"--addr x stauts":         "status",
-		"conv create x":           "conversation or workspace conversations",
+		"conv create x":           "conversation",
 		"restrct tea bob":         "conversation restrict",
-		"handovr":                 "conversation transfer-ownership",
+		"whoami":                  "account whoami",
+		"drain n1 --off":          "nodes drain",
+		"join-channel tea":        "conversation join",
+		"members":                 "nodes",
+		"cluster-webhook list":    "cluster webhook",
+		"delete-account":          "account delete",
 		"browse":                  "conversation browse",
 		"user ad bob --admin":     "user add",
 		"user create bob":         "user add",
 		"channel create x":        "conversation create",
 		"channel join x":          "conversation join",
-		"conversations create x":  "conversation create",
+		"conversations":           "workspace conversations",
 		"cluster status":          "status",
 		"cluster certs enabel":    "cluster certs enable",
 		"nodes list":              "nodes",
-		"emoji ls":                "workspace emoji list",
+		"workspace emoji ls":      "workspace emoji list",
 		"completion bahs":         "completion bash",
 		"help stauts":             "status",
 		"help account whoamy":     "account whoami",
@@ -136,14 +136,14 @@ func TestSuggestions(t *testing.T) {
 func TestCompletion(t *testing.T) {
 	candidate := regexp.MustCompile(`(?m)^[a-z-]+`)
 	for line, want := range map[string]string{
-		"jo":                  "join",
-		"conversation cr":     "create",
-		"create --pub":        "--public",
-		"certs en":            "enable",
-		"start --storage-scr": "--storage-scrub-every",
-		"help start st":       "storage",
-		"help cluster ce":     "certs",
-		"--ver":               "--version",
+		"jo":                        "join",
+		"conversation cr":           "create",
+		"conversation create --pub": "--public",
+		"cluster certs en":          "enable",
+		"start --storage-scr":       "--storage-scrub-every",
+		"help start st":             "storage",
+		"help cluster ce":           "certs",
+		"--ver":                     "--version",
 	} {
 		if got := strings.Join(candidate.FindAllString(outputOf(t, "__complete "+line), -1), " "); got != want {
 			t.Errorf("chatnode %s completes to %q, want %q", line, got, want)

@@ -22,8 +22,8 @@ import (
 func TestAnswersOfStrangers(t *testing.T) {
 	const escape = "\x1b]0;owned\a"
 	commands := [][]string{
-		{"status"}, {"status", "--json"}, {"members"}, {"members", "--json"}, {"groups"}, {"groups", "--json"},
-		{"transfer", "1", "n2"}, {"remove", "n2"}, {"groups", "prefer-zone", "a"},
+		{"status"}, {"status", "--json"}, {"nodes"}, {"nodes", "--json"}, {"groups"}, {"groups", "--json"},
+		{"groups", "transfer-leadership", "1", "n2"}, {"nodes", "remove", "n2"}, {"groups", "prefer-zone", "a"},
 	}
 	answers := []struct {
 		name   string
@@ -69,7 +69,7 @@ func TestReportsDoNotSteerTheTerminal(t *testing.T) {
 	const report = `{"health":"degraded","reasons":["\u001b[31mred"],"nodes":[{"node":"n1\u001b[2J","version":"v\tw\nx"}],"groups":[]}`
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, report) }))
 	defer s.Close()
-	for _, command := range []string{"status", "members"} {
+	for _, command := range []string{"status", "nodes"} {
 		out, _, _ := runApp(t, nil, command, "--addr", s.URL, "--token", "x")
 		if strings.Contains(out, "\x1b") || strings.Contains(out, "\nx") {
 			t.Errorf("%s printed %q", command, out)
@@ -100,8 +100,9 @@ func TestOutputHasNoControlCharacters(t *testing.T) {
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, body) }))
 	defer s.Close()
 	for _, line := range []string{
-		"init", "status", "status --json", "nodes --json", "audit", "audit --json", "join-token list --json", "user list", "user list --json",
-		"user add b --bot", "user invite", "user sessions ann", "whoami", "email", "webhook", "sessions",
+		"init", "status", "status --json", "nodes --json", "cluster audit", "cluster audit --json", "cluster join-token list --json",
+		"user list", "user list --json",
+		"user add b --bot", "user invite", "user sessions ann", "account whoami", "account email", "account webhook", "account sessions",
 	} {
 		out, errs, code := runApp(t, nil, append(strings.Fields(line), "--addr", s.URL, "--token", "x")...)
 		if code != cli.ExitOK || !strings.Contains(out, "z") || strings.ContainsAny(out+errs, controls) {
@@ -141,12 +142,12 @@ func TestCredentialsGoOnlyToTheChosenServer(t *testing.T) {
 		{"login " + a + "/#ticket=x", b, "b/v1/ticket"},
 		{"login " + a + "/chat/#reset=x", "", "a/chat/v1/ticket"},
 		{"login " + a + "/c/tea#ticket=x", "", "a/v1/ticket"},
-		{"register ann --invitation " + a + "/chat/#invite=x", "", "a/chat/v1/register"},
-		{"email " + a + "/#verify=x", "", "a/v1/email/confirm"},
-		{"email " + a + "/#verify=x --addr " + b, "", "b/v1/email/confirm"},
+		{"account register ann --invitation " + a + "/chat/#invite=x", "", "a/chat/v1/register"},
+		{"account email " + a + "/#verify=x", "", "a/v1/email/confirm"},
+		{"account email " + a + "/#verify=x --addr " + b, "", "b/v1/email/confirm"},
 		{"login ann", moved, "moved/v1/login"},
-		{"whoami --token x", moved, "moved/v1/me"},
-		{"whoami", moved, "moved/v1/refresh"},
+		{"account whoami --token x", moved, "moved/v1/me"},
+		{"account whoami", moved, "moved/v1/refresh"},
 	} {
 		var out strings.Builder
 		app := &cli.App{Stdin: strings.NewReader("password\n"), Stdout: &out, Stderr: &out, Environ: []string{"HOME=" + t.TempDir()}}

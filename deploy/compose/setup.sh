@@ -35,7 +35,7 @@ init)
 	result=$(chatnode init)
 	echo "$result"
 	case $result in
-	*"already exists"*) save join.token chatnode join-token rotate ;; # the secrets were lost, so the cluster does not know the new token
+	*"already exists"*) save join.token chatnode cluster join-token rotate ;; # the secrets were lost, so the cluster does not know the new token
 	esac
 	save initialized echo "$result"
 	;;

@@ -25,7 +25,7 @@ cluster:
 # Voice and video calls. Open this port to browsers for both UDP and TCP. Behind NAT, advertise the public address.
 #calls: {listen: "0.0.0.0:7600", advertise: "{host}.example.org"}
 
-# Email for password resets, invitations and notices of unread messages. Check it with `chatnode test-email ADDRESS`.
+# Email for password resets, invitations and notices of unread messages. Check it with `chatnode cluster test-email ADDRESS`.
 #email:
 #  smtp_url: smtp://USER@smtp.example.org:587
 #  password_file: /etc/chatnode/smtp.password

@@ -12,7 +12,7 @@ insecure: true
 # The network of the ingress pods. If it is not set, sign-in rate limits treat all clients as one IP address.
 #proxies: [10.0.0.0/8]
 
-# Email for password resets, invitations and notices of unread messages. Check it with `chatnode test-email ADDRESS`.
+# Email for password resets, invitations and notices of unread messages. Check it with `chatnode cluster test-email ADDRESS`.
 #email:
 #  smtp_url: smtp://USER@smtp.example.org:587
 #  password_file: /run/secrets/chatnode/smtp.password

@@ -23,16 +23,16 @@ func (r *ClusterReport) advice() []string {
 		switch {
 		case n.State != "active":
 		case hasDiverged[n.Node]:
-			out = append(out, fmt.Sprintf("replace node %s, which has diverged: add another node and then run chatnode remove %[1]s; "+
+			out = append(out, fmt.Sprintf("replace node %s, which has diverged: add another node and then run chatnode nodes remove %[1]s; "+
 				"keep its data directory, which may hold messages that the others lack (docs/operations/disaster-recovery.md)", n.Node))
 		case n.Reachable:
 		case n.Outdated:
 			out = append(out, fmt.Sprintf("start node %s from its latest data directory; if that is lost, add a node with an empty data directory "+
-				"and run chatnode remove %[1]s", n.Node))
+				"and run chatnode nodes remove %[1]s", n.Node))
 		case !irreplaceable[n.Node]:
-			out = append(out, fmt.Sprintf("start node %s; if it is permanently lost, run chatnode remove %[1]s", n.Node))
+			out = append(out, fmt.Sprintf("start node %s; if it is permanently lost, run chatnode nodes remove %[1]s", n.Node))
 		default:
-			out = append(out, fmt.Sprintf("start node %s; if it is permanently lost, add another node and then run chatnode remove %[1]s", n.Node))
+			out = append(out, fmt.Sprintf("start node %s; if it is permanently lost, add another node and then run chatnode nodes remove %[1]s", n.Node))
 		}
 	}
 	if len(r.Nodes) == 2 {

@@ -88,7 +88,7 @@ func (a *admin) rotateAuthority(r *http.Request) (any, error) {
 	case err != nil:
 		return nil, err
 	case m.Trust.Mode == shard.TLSOff:
-		return nil, chat.E("certs", chat.Conflict, "the cluster has no certificate authority to rotate: create one with chatnode certs enable", nil)
+		return nil, chat.E("certs", chat.Conflict, "the cluster has no certificate authority to rotate: create one with chatnode cluster certs enable", nil)
 	}
 	return a.addAuthority(r, m)
 }

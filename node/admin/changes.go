@@ -186,9 +186,9 @@ func (r *ClusterReport) addWebhooks(list []webhooks.Status) {
 	for _, w := range list {
 		switch at := slices.IndexFunc(w.Failures, func(f webhooks.Failure) bool { return f.Stopped }); {
 		case at >= 0:
-			r.Hints = append(r.Hints, fmt.Sprintf("cluster webhook %s has stopped (%s): see chatnode cluster-webhook resume --help", w.Name, w.Failures[at].Error))
+			r.Hints = append(r.Hints, fmt.Sprintf("cluster webhook %s has stopped (%s): see chatnode cluster webhook resume --help", w.Name, w.Failures[at].Error))
 		case len(w.Failures) > 0:
-			r.Hints = append(r.Hints, fmt.Sprintf("cluster webhook %s cannot deliver: %s; see chatnode cluster-webhook list", w.Name, w.Failures[0].Error))
+			r.Hints = append(r.Hints, fmt.Sprintf("cluster webhook %s cannot deliver: %s; see chatnode cluster webhook list", w.Name, w.Failures[0].Error))
 		case w.Backlog != nil && w.Backlog.LagMS >= webhookLagHint.Milliseconds():
 			r.Hints = append(r.Hints, fmt.Sprintf("cluster webhook %s is %d seconds behind: if its lag keeps growing, raise its lanes or max_batch",
 				w.Name, w.Backlog.LagMS/1000))

@@ -79,7 +79,7 @@ func (r *ClusterReport) addEmail() {
 		processes := strings.Join(problems[problem], ", ")
 		if failing[problem] {
 			r.worsen(Degraded, "%s cannot send email: %s; check the email settings and the sender's account and limits at the provider, "+
-				"and then run chatnode test-email", processes, problem)
+				"and then run chatnode cluster test-email", processes, problem)
 		} else {
 			r.Hints = append(r.Hints, processes+" cannot send email: "+problem)
 		}

@@ -94,7 +94,7 @@ func (a *admin) revokeToken(r *http.Request) (any, error) {
 		return nil, err
 	}
 	if len(req.ID) != len(meta.TokenHash{}.ID()) { // this may be the token itself, which must not reach the audit log
-		return nil, chat.E("join-token", chat.Invalid, "invalid join token ID: chatnode join-token list shows the IDs", nil)
+		return nil, chat.E("join-token", chat.Invalid, "invalid join token ID: chatnode cluster join-token list shows the IDs", nil)
 	}
 	if err := a.propose(r.Context(), recordOf(r), meta.RevokeToken{ID: req.ID}); err != nil {
 		return nil, err

@@ -56,7 +56,7 @@ func (a *Agent) Succeed(ctx context.Context, joined *shard.Map) {
 	ctx, cancel := context.WithTimeout(ctx, foundTimeout)
 	defer cancel()
 	if err := a.propose(ctx, "remove", meta.SetNodeState{ID: old, State: shard.Leaving}); err != nil {
-		a.Logger.Warn("failed to remove the node that previously ran on this host; remove it with chatnode remove", "node", old, "err", err)
+		a.Logger.Warn("failed to remove the node that previously ran on this host; remove it with chatnode nodes remove", "node", old, "err", err)
 		return
 	}
 	a.Logger.Info("removing the node that previously ran on this host", "node", old)

@@ -64,7 +64,8 @@ func (r *resolver) join(ctx context.Context) (*shard.Map, error) {
 		return nil, err
 	}
 	if m.Cluster == r.Abandon || r.restoreOf != nil && m.Cluster != r.restoreOf.Cluster {
-		return nil, chat.E("join", chat.WrongClust, fmt.Sprintf("this node must not join cluster %s: remove it from there with chatnode remove", m.Cluster), nil)
+		return nil, chat.E("join", chat.WrongClust,
+			fmt.Sprintf("this node must not join cluster %s: remove it from there with chatnode nodes remove", m.Cluster), nil)
 	}
 	// Save the certificate and the placement map before the identity file, which binds the data directory to the cluster. A
 	// node that has an identity file can then always reconnect to the other nodes.
@@ -93,7 +94,7 @@ func (r *resolver) joinAt(ctx context.Context, addr string, own shard.Node, toke
 			return got, err
 		}
 		if !r.AllowsPlaintext(addr) {
-			return got, chat.E("join", chat.Invalid, "the cluster does not use TLS between nodes: enable it with chatnode certs enable, or, "+
+			return got, chat.E("join", chat.Invalid, "the cluster does not use TLS between nodes: enable it with chatnode cluster certs enable, or, "+
 				"on a trusted private network, start this node with --insecure and --tls-peer-auto=false", nil)
 		}
 		r.Logger.Info("the cluster does not use TLS between nodes; joining without TLS", "peer", addr)
@@ -245,7 +246,7 @@ func (d *Deps) askAt(ctx, stopped context.Context, op, addr string, let func(ctx
 
 // advice is the text appended to a join rejection, by error code.
 var advice = map[chat.Code]string{
-	chat.BadToken: ": use the token printed at the cluster's first start or by the last chatnode join-token rotate, " +
+	chat.BadToken: ": use the token printed at the cluster's first start or by the last chatnode cluster join-token rotate, " +
 		"or create one with chatnode nodes add ID; pass it in --join-token-file or CHATNODE_CLUSTER_JOIN_TOKEN",
 	chat.Exists: " (if this node has run before, is its disk mounted?)",
 }

@@ -86,7 +86,7 @@ func (a *Agent) grantRenewal(who *peer.Applicant) (peer.Grant, error) {
 	}
 	if !valid && (g.Prover == nil || !signed && g.Map.Trust.Mode == shard.TLSRequired) {
 		return g, chat.E("enrol", chat.Unauthenticated, "the node has no valid certificate: start it with the same auth.secret as the other nodes and with a "+
-			"join token (chatnode join-token create --node-id "+string(who.Node.ID)+"; --join-token-file)", nil)
+			"join token (chatnode cluster join-token create --node-id "+string(who.Node.ID)+"; --join-token-file)", nil)
 	}
 	if n, member := g.Map.Node(who.Node.ID); !member || n.Incarnation != who.Node.Incarnation {
 		return g, chat.E("enrol", chat.NotFound, "the requesting node is not part of the cluster", nil)

@@ -131,7 +131,7 @@ func (l *lane) attempt(ctx context.Context, b *blockedEvent, entries []chat.Entr
 		}
 	}
 	if b.failures == endpoint.PersistentFailures {
-		l.deps.Logger.Warn("an event of a cluster webhook keeps failing; repair the receiver, or run chatnode cluster-webhook resume --skip-event",
+		l.deps.Logger.Warn("an event of a cluster webhook keeps failing; repair the receiver, or run chatnode cluster webhook resume --skip-event",
 			"webhook", l.hook.Name, "event", b.name, "bytes", len(req.body), "err", b.err)
 	}
 	delay := retryPolicy.Delay(b.failures)
@@ -147,7 +147,7 @@ func (l *lane) attempt(ctx context.Context, b *blockedEvent, entries []chat.Entr
 func (m Manager) SkipEvent(ctx context.Context, name, event string) error {
 	conv, number, _ := strings.Cut(event, "/")
 	if _, err := strconv.ParseUint(number, 10, 64); err != nil || !chat.ValidConvID(chat.ConvID(conv)) {
-		return invalid("the event to skip must be a conversation ID and a sequence number, such as order-17/42; chatnode cluster-webhook list shows it")
+		return invalid("the event to skip must be a conversation ID and a sequence number, such as order-17/42; chatnode cluster webhook list shows it")
 	}
 	all, err := m.all(ctx)
 	if err != nil {
@@ -176,7 +176,7 @@ func (m Manager) SkipEvent(ctx context.Context, name, event string) error {
 		return chat.E(op, chat.Unavailable, "nothing was skipped, because part of the cluster is unavailable; try again later", nil)
 	case len(page.Entries) == 0 || eventName(&page.Entries[0]) != event:
 		return chat.E(op, chat.Conflict, fmt.Sprintf("nothing was skipped, because the event %s does not block this webhook; "+
-			"chatnode cluster-webhook list shows the events that do", event), nil)
+			"chatnode cluster webhook list shows the events that do", event), nil)
 	}
 	c := webhook.Resume{Name: name, SkipTo: make([]changes.Offset, shard.Slots)} // offsets only rise, so the zeros change nothing
 	c.SkipTo[slot] = r.Cursor().Offsets[0]

@@ -22,7 +22,8 @@ type Advice string
 func (a Advice) Error() string { return string(a) }
 
 // ErrLocked is returned when this device is not linked. Its text tells the user how to link it.
-var ErrLocked = errors.New("this device must be linked before it can read your encrypted conversations: run chatnode device join or chatnode device recover")
+var ErrLocked = errors.New("this device must be linked before it can read your encrypted conversations: " +
+	"run chatnode account device join or chatnode account device recover")
 
 // Advise replaces an end-to-end encryption error with a message that names the command to run. It returns other errors
 // unchanged.
@@ -40,7 +41,7 @@ func Advise(err error) error {
 		return errors.New("another member must first approve you in this conversation with /approve")
 	case errors.Is(err, client.ErrRolledBack):
 		return errors.New("the server is missing member or device changes that this device has already seen. " +
-			"If a server administrator confirms that it was restored from a backup, run chatnode device accept-restore")
+			"If a server administrator confirms that it was restored from a backup, run chatnode account device accept-restore")
 	case chat.CodeOf(err) == chat.StaleLogin:
 		return errors.New("this action requires a recent sign-in: run chatnode login, then try again within 10 minutes")
 	}

@@ -93,7 +93,7 @@ func (r *Rejected) Error() string {
 	if r.Outdated {
 		return fmt.Sprintf("this data directory is an outdated copy of node %s: node %s has seen a later state of %[1]s, at %[3]s, so this copy could lose "+
 			"acknowledged messages. Nothing was deleted. Run %[1]s only from its latest data directory. If that is lost, join a new node with an empty "+
-			"data directory and a new node ID, and run chatnode remove %[1]s. "+
+			"data directory and a new node ID, and run chatnode nodes remove %[1]s. "+
 			"If several nodes were rolled back, use chatnode init --recover --rolled-back (docs/operations/disaster-recovery.md)",
 			r.Node, r.By, r.Rival)
 	}

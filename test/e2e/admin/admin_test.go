@@ -212,7 +212,7 @@ func groupsConverge(t *testing.T, c *company) {
 	noError(t, c.server.Do(t.Context(), backend.Request{Method: "POST", Path: "/v1/conversations", Body: channel, Key: client.NewID().String()}, nil))
 	entra := c.create(t, "/Groups", `displayName eq "Staff"`, `{"displayName":"Staff","externalId":"8aa1a0c0","members":[]}`)
 	okta := c.create(t, "/Groups", `displayName eq "Everyone"`, `{"displayName":"Everyone","members":[]}`)
-	c.cli(t, "scim", "map", "staff", "all")
+	c.cli(t, "workspace", "scim", "map", "staff", "all")
 	noError(t, c.server.MapSCIMGroup(t.Context(), okta, "all"))
 
 	var killed *clustertest.Node
@@ -241,8 +241,8 @@ func groupsConverge(t *testing.T, c *company) {
 	c.cli(t, "channel", "set-member", "all", userID(1), "--role", "owner")
 	c.cli(t, "channel", "remove-member", "all", userID(0))
 	c.waitForMembers(t, func(i int) bool { return i == 1 || i >= users/4 && i < users/2-10 || i == users-1 })
-	if list := c.cli(t, "scim", "groups", "body"); !strings.Contains(list, "Everybody") || strings.Contains(list, "Staff") {
-		t.Errorf("chatnode scim groups prints %s", list)
+	if list := c.cli(t, "workspace", "scim", "groups", "body"); !strings.Contains(list, "Everybody") || strings.Contains(list, "Staff") {
+		t.Errorf("chatnode workspace scim groups prints %s", list)
 	}
 }
 

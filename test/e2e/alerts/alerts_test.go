@@ -50,15 +50,15 @@ func TestAlerts(t *testing.T) {
 	}
 	gone := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusGone) }))
 	defer gone.Close()
-	operate("changes", "enable")
-	operate("cluster-webhook", "set", "archive", gone.URL)
+	operate("cluster", "changes", "enable")
+	operate("cluster", "webhook", "set", "archive", gone.URL)
 
 	p.firing("neglected", "BackupOld", "CertificateEnds n1", "DiskFull n1", "DiskFillsUp n1", "TooFewNodes")
 	for _, expr := range slices.Concat(rules(t, p), panels(t)) {
 		p.answers(expr)
 	}
 	p.firing("chat", "BackupOld", "WebhookStopped")
-	operate("cluster-webhook", "delete", "archive")
+	operate("cluster", "webhook", "delete", "archive")
 	operate("backup", t.TempDir())
 	p.firing("chat")
 

@@ -32,8 +32,8 @@ func TestChangeStream(t *testing.T) {
 	front.Start(t)
 	c := connect(t, nodes, front)
 	_, err := c.app.ReadChanges(t.Context(), backend.ChangesOptions{})
-	wantError(t, err, chat.Conflict, "chatnode changes enable")
-	c.run(t, "changes", "enable")
+	wantError(t, err, chat.Conflict, "chatnode cluster changes enable")
+	c.run(t, "cluster", "changes", "enable")
 	t.Run("bad requests", c.testBadRequests)
 	t.Run("long poll", c.testLongPoll)
 	t.Run("cursor file", c.testCursorFile)
@@ -95,19 +95,19 @@ func (c *cluster) testLongPoll(t *testing.T) {
 
 func (c *cluster) testCursorFile(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "cursor")
-	c.run(t, "changes", "--cursor-file", file)
+	c.run(t, "cluster", "changes", "--cursor-file", file)
 	c.create(t, "cli")
 	c.send(t, "cli", "two\nlines")
-	lines := strings.Split(c.run(t, "changes", "--cursor-file", file), "\n")
+	lines := strings.Split(c.run(t, "cluster", "changes", "--cursor-file", file), "\n")
 	if len(lines) != 2 || !strings.HasPrefix(lines[1], `{"conv":"cli","seq":2,`) || !strings.Contains(lines[1], `"text":"two\nlines"`) {
 		t.Errorf("the command printed %q", lines)
 	}
 	check(t, os.WriteFile(file, append([]byte("\ufeff"), bytes.ReplaceAll(must(os.ReadFile(file)), []byte("\n"), []byte("\r\n"))...), 0o600))
-	if again := c.run(t, "changes", "--cursor-file", file); again != "" {
+	if again := c.run(t, "cluster", "changes", "--cursor-file", file); again != "" {
 		t.Errorf("the next run printed %q", again)
 	}
 	check(t, os.Truncate(file, 100))
-	if _, stderr, code := c.try(t, "changes", "--cursor-file", file); code != 1 || !strings.Contains(stderr, "delete it to start") {
+	if _, stderr, code := c.try(t, "cluster", "changes", "--cursor-file", file); code != 1 || !strings.Contains(stderr, "delete it to start") {
 		t.Errorf("with a truncated file: exit status %d: %s", code, stderr)
 	}
 }
@@ -139,7 +139,7 @@ func (c *cluster) testUpdates(t *testing.T) {
 
 func (c *cluster) testSignatures(t *testing.T) {
 	r := newReceiver(t)
-	first := c.run(t, "cluster-webhook", "set", "single", r.URL, "--types", "message")
+	first := c.run(t, "cluster", "webhook", "set", "single", r.URL, "--types", "message")
 	c.create(t, "order:17")
 	c.send(t, "order:17", "one")
 	req := r.Await(t, accepted, `"one"`)
@@ -162,13 +162,13 @@ func (c *cluster) testSignatures(t *testing.T) {
 		})
 		return req
 	}
-	second := c.run(t, "cluster-webhook", "rotate-secret", "single")
+	second := c.run(t, "cluster", "webhook", "rotate-secret", "single")
 	check(t, signedWith(second).Verify(first))
 	if req := signedWith(must(c.app.RotateWebhookSecret(t.Context(), "single", 0))); req.Verify(second) == nil {
 		t.Error("the previous secret still signs after a rotation without overlap")
 	}
-	c.run(t, "cluster-webhook", "delete", "single")
-	if audit := c.run(t, "audit"); !strings.Contains(audit, "webhooks/single/put") || !strings.Contains(audit, "webhooks/single/delete") {
+	c.run(t, "cluster", "webhook", "delete", "single")
+	if audit := c.run(t, "cluster", "audit"); !strings.Contains(audit, "webhooks/single/put") || !strings.Contains(audit, "webhooks/single/delete") {
 		t.Errorf("the audit log is:\n%s", audit)
 	}
 }
@@ -200,7 +200,7 @@ func (c *cluster) testRetries(t *testing.T) {
 		t.Errorf("the status is:\n%s", status)
 	}
 	r.Respond(accepted, 2)
-	c.run(t, "cluster-webhook", "resume", "retries")
+	c.run(t, "cluster", "webhook", "resume", "retries")
 	r.Await(t, accepted, `"id":"11"`)
 	if got := r.Accepted("retries"); !slices.Equal(got, []chat.Seq{2, 3, 4, 5, 6, 7, 8, 9, 10, 11}) {
 		t.Errorf("the receiver accepted %v", got)
@@ -269,7 +269,7 @@ func (c *cluster) testDisabling(t *testing.T) {
 		t.Error("changing a webhook returned a secret")
 	}
 	c.awaitWebhook(t, "failover", "stopped", "skip its backlog")
-	c.run(t, "cluster-webhook", "resume", "failover", "--skip-backlog")
+	c.run(t, "cluster", "webhook", "resume", "failover", "--skip-backlog")
 	c.send(t, "moving", "resumed")
 	r.Await(t, accepted, "resumed")
 }

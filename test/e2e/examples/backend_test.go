@@ -50,7 +50,7 @@ func TestGuides(t *testing.T) {
 		if err := app.SetProfile(ctx, client.Profile{User: "ann", Data: oversized}); chat.CodeOf(err) != chat.TooLarge || !strings.Contains(err.Error(), "4096") {
 			t.Errorf("oversized data: %v", err)
 		}
-		prints(t, `"name":"Ann","data":{"team":"sales"}`, "", "profile", "--data", `{"team": "sales"}`)
+		prints(t, `"name":"Ann","data":{"team":"sales"}`, "", "account", "profile", "--data", `{"team": "sales"}`)
 	})
 	t.Run("a restricted token", func(t *testing.T) {
 		token, err := app.Token("bob", backend.TokenOptions{Can: []auth.Scopes{auth.Read}})

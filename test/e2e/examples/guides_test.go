@@ -70,14 +70,14 @@ func TestGoInGuides(t *testing.T) {
 	t.Setenv("TOKEN", cli("token", "ann"))
 	expect(t, start(t, filepath.Join(dir, "bin/docs-guides-go-sdk-1")), "ann hello from Go")
 
-	cli("profile", "--data", `{"team":"support"}`, "--user", "ann")
-	if profile := cli("profile", "ann"); !strings.Contains(profile, "support") {
+	cli("account", "profile", "--data", `{"team":"support"}`, "--user", "ann")
+	if profile := cli("account", "profile", "ann"); !strings.Contains(profile, "support") {
 		t.Errorf("--user did not select the profile to change: %s", profile)
 	}
 
 	t.Setenv("NODE", "http://"+address)
 	t.Setenv("KEY", cli("user", "add", "pingbot", "--bot"))
-	cli("create", "ops", "--member", "pingbot", "--user", "ann")
+	cli("conversation", "create", "ops", "--member", "pingbot", "--user", "ann")
 	bot := start(t, filepath.Join(dir, "bin/docs-guides-webhooks-and-bots-1"))
 	clustertest.Until(t, "the bot replies", func() error {
 		cli("send", "ops", "ping", "--user", "ann") // repeated, because the bot ignores messages from before it subscribed

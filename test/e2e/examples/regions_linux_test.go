@@ -75,7 +75,7 @@ func TestMultiRegionRecipe(t *testing.T) {
 	})
 
 	ann := fmt.Sprintf("export CHATNODE_ADDR=http://%s:7400 CHATNODE_TOKEN=$(chatnode token ann --auth-secret-file auth.secret)\n", far.Addr)
-	check(t, prints(far, ann+"chatnode create tea; chatnode send tea hello", ""))
+	check(t, prints(far, ann+"chatnode conversation create tea; chatnode send tea hello", ""))
 	clustertest.Until(t, "the first screen has messages", func() error {
 		return prints(far, ann+`curl -s -H "Authorization: Bearer $CHATNODE_TOKEN" "$CHATNODE_ADDR/v1/feed?first=1"`, `"pages".*"hello"`)
 	})

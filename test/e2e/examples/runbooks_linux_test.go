@@ -58,7 +58,7 @@ func TestSystemdRunbooks(t *testing.T) {
 	cluster := s.created(s.on("chat1", asOperator+"chatnode init\n"+healthy))
 	backupEnv("/var/backups/chatnode")
 	s.on("front", frontend)
-	s.on("chat1", asAnn+"chatnode create tea; chatnode send tea saved")
+	s.on("chat1", asAnn+"chatnode conversation create tea; chatnode send tea saved")
 	s.on("chat1", backup)
 
 	follow := func(command, newDest, want string) {
@@ -120,7 +120,7 @@ func TestKubernetesRunbook(t *testing.T) {
 
 	configure("")
 	cluster := s.created(s.on("chatnode-0", replace+asOperator+"chatnode init\n"+healthy))
-	s.on("chatnode-0", asAnn+"chatnode create tea; chatnode send tea saved")
+	s.on("chatnode-0", asAnn+"chatnode conversation create tea; chatnode send tea saved")
 	s.on("chatnode-0", asOperator+credentials+fmt.Sprintf("chatnode backup 's3://backups/chat?endpoint=http://%s' --recipient %s", endpoint, key.Recipient()))
 
 	follow := func(replace, command string) {

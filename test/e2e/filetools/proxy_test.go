@@ -156,7 +156,7 @@ func TestShippedNginxFailover(t *testing.T) {
 
 	check("all nodes are healthy")
 	n := c.Nodes[0]
-	if _, stderr, code := clustertest.Run(t, "drain", n.ID, "--addr", n.URL(), "--auth-secret-file", c.SecretFile()); code != 0 {
+	if _, stderr, code := clustertest.Run(t, "nodes", "drain", n.ID, "--addr", n.URL(), "--auth-secret-file", c.SecretFile()); code != 0 {
 		t.Fatal(stderr)
 	}
 	wait.True(t, "the node drains", func() bool { return call(n.Client, http.MethodGet, "/readyz", "") == http.StatusServiceUnavailable })

@@ -63,7 +63,7 @@ func TestExtensionWorksWithOtherFeatures(t *testing.T) {
 	frontend.Stop(t)
 	var before imports.Log
 	must(t, json.Unmarshal(page, &before))
-	contains(t, c.run(t, 0, "audit"), "import/old/get")
+	contains(t, c.run(t, 0, "cluster", "audit"), "import/old/get")
 
 	c.Nodes[0].Restore(t, c.Backup(t), func() {}) // into another number of Raft groups
 	after, err := c.app.ImportLog(ctx, "old", 0)

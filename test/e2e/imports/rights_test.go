@@ -116,6 +116,6 @@ func TestEmojiAreRecognized(t *testing.T) {
 		{"type":"post","post":{"channel":"a","user":"zo","message":"hi :Blob: :Other:","create_at":1,"reactions":[{"user":"zo","emoji_name":"Blob"}]}}`})
 	c.run(t, 0, "import", "mattermost", dir)
 	contains(t, fmt.Sprint(c.entries(t, "a")), "hi :blob: :Other:", "zo :blob:")
-	contains(t, c.run(t, 0, "emoji", "add", dir), "added 1 ", "import.jsonl, which")
-	contains(t, c.run(t, 0, "emoji", "list"), "blob\nwide\n")
+	contains(t, c.run(t, 0, "workspace", "emoji", "add", dir), "added 1 ", "import.jsonl, which")
+	contains(t, c.run(t, 0, "workspace", "emoji", "list"), "blob\nwide\n")
 }

@@ -62,7 +62,7 @@ func channelDirectory(t *testing.T, c *cluster) {
 
 	c.call("", http.MethodPost, "/v1/register", map[string]string{"user": "newcomer", "password": "a long enough password"}, nil)
 	clustertest.Until(t, "the new account is in the default channel", func() error {
-		if out := c.run("channels", "listed", "03", "--user", "newcomer"); !strings.Contains(out, "yes") {
+		if out := c.run("conversation", "browse", "listed", "03", "--user", "newcomer"); !strings.Contains(out, "yes") {
 			return fmt.Errorf("the directory shows:\n%s", out)
 		}
 		return nil

@@ -58,9 +58,9 @@ func TestPeopleByCommands(t *testing.T) {
 	annPhone.run(first+"\n", "login", "ann")
 	annLaptop.run(first+"\n", "login", "ANN")
 	invitation := annLaptop.run("", "user", "invite") // the first whom the operator added is an administrator
-	bobPhone.run(password, "register", "bob", "--invitation", invitation)
+	bobPhone.run(password, "account", "register", "bob", "--invitation", invitation)
 	bobLaptop.run(password, "login", "bob")
-	if got := bobLaptop.run("", "whoami"); got != "bob" {
+	if got := bobLaptop.run("", "account", "whoami"); got != "bob" {
 		t.Errorf("whoami = %q, want bob", got)
 	}
 
@@ -71,13 +71,13 @@ func TestPeopleByCommands(t *testing.T) {
 			t.Errorf("the conversation is\n%s", got)
 		}
 	}
-	annLaptop.run(first+"\n"+password+"\n", "password")
+	annLaptop.run(first+"\n"+password+"\n", "account", "password")
 	annLaptop.run(password, "login", "ann")
-	if got := annLaptop.run("", "sessions"); strings.Count(got, "\n") != 1 {
+	if got := annLaptop.run("", "account", "sessions"); strings.Count(got, "\n") != 1 {
 		t.Errorf("after a new password ann is signed in here:\n%s", got)
 	}
-	bobPhone.run("", "logout")
-	if got := bobLaptop.run("", "whoami"); got != "bob" {
+	bobPhone.run("", "account", "logout")
+	if got := bobLaptop.run("", "account", "whoami"); got != "bob" {
 		t.Errorf("after the other device has signed out: whoami = %q", got)
 	}
 	annLaptop.run("", "user", "disable", "bob")

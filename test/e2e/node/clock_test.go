@@ -112,9 +112,9 @@ func TestSingleNodePostponesDeletions(t *testing.T) {
 	r.send(on(n), "brief", "ann", "due by either time")
 	n.SetClock(t, twoYears)
 	awaitOutput(t, commandAt(t, c, n, "status"), "degraded", "the time jumped 730 days ahead", "postponed for 24 hours")
-	awaitSaid(t, commandAt(t, c, n, "update", "brief", "--retention", "1s", "--yes", "--user", "ann"), 0, "")
+	awaitSaid(t, commandAt(t, c, n, "conversation", "update", "brief", "--retention", "1s", "--yes", "--user", "ann"), 0, "")
 	clustertest.Until(t, "the retention job has run", func() error {
-		if out, code := commandAt(t, c, n, "history", "brief", "--user", "ann")(); code != 0 || strings.Contains(out, "due by either time") {
+		if out, code := commandAt(t, c, n, "tail", "brief", "--user", "ann")(); code != 0 || strings.Contains(out, "due by either time") {
 			return fmt.Errorf("the history is:\n%s", out)
 		}
 		return nil
@@ -156,9 +156,9 @@ func TestFollowingCommandsSurviveAClockJump(t *testing.T) {
 	t.Parallel()
 	c, _ := withRetention(t, 1)
 	n, cursor := c.Nodes[0], filepath.Join(t.TempDir(), "cursor")
-	awaitSaid(t, commandAt(t, c, n, "changes", "enable"), 0, "")
-	awaitSaid(t, commandAt(t, c, n, "changes", "--cursor-file", cursor), 0, "")
-	changes := startCommand(t, c, "changes", "--follow", "--cursor-file", cursor)
+	awaitSaid(t, commandAt(t, c, n, "cluster", "changes", "enable"), 0, "")
+	awaitSaid(t, commandAt(t, c, n, "cluster", "changes", "--cursor-file", cursor), 0, "")
+	changes := startCommand(t, c, "cluster", "changes", "--follow", "--cursor-file", cursor)
 	backup := startCommand(t, c, "backup", t.TempDir(), "--follow", "--json", "--every", "1s")
 	for i, wrong := range []time.Duration{0, twoYears, 0} {
 		n.SetClock(t, wrong)

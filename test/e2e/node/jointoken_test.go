@@ -25,7 +25,7 @@ func TestJoinTokenIsReplaced(t *testing.T) {
 	var rotating sync.WaitGroup
 	defer rotating.Wait()
 	rotating.Go(func() {
-		stdout, stderr, code = clustertest.Run(t, "join-token", "rotate", "--addr", c.Nodes[1].URL(), "--auth-secret-file", c.SecretFile())
+		stdout, stderr, code = clustertest.Run(t, "cluster", "join-token", "rotate", "--addr", c.Nodes[1].URL(), "--auth-secret-file", c.SecretFile())
 	})
 	clustertest.Until(t, "an attempt has failed", func() error {
 		if !strings.Contains(c.Nodes[1].Log(), "action=join-token") {
@@ -75,10 +75,10 @@ func oneUseTokenAndAudit(t *testing.T, c *clustertest.Cluster) {
 		})
 		return match
 	}
-	id := says(`^join token (\w+) admits n9 and expires in 1m0s\n[0-9a-f]{32}\n$`, "join-token", "create", "--node-id", "n9", "--ttl", "1m")[1]
-	says("between 1m and 720h", "join-token", "create", "--ttl", "5s")
-	says(id+` +n9 `, "join-token", "list")
-	says("was revoked|no such join token", "join-token", "revoke", id)
-	says(`(?s) join node=n3 .*operator +127.0.0.1 +join-tokens/revoke id=`+id, "audit", "--since", "1h")
-	says("use mutual TLS with certificates issued by the cluster CA", "certs")
+	id := says(`^join token (\w+) admits n9 and expires in 1m0s\n[0-9a-f]{32}\n$`, "cluster", "join-token", "create", "--node-id", "n9", "--ttl", "1m")[1]
+	says("between 1m and 720h", "cluster", "join-token", "create", "--ttl", "5s")
+	says(id+` +n9 `, "cluster", "join-token", "list")
+	says("was revoked|no such join token", "cluster", "join-token", "revoke", id)
+	says(`(?s) join node=n3 .*operator +127.0.0.1 +join-tokens/revoke id=`+id, "cluster", "audit", "--since", "1h")
+	says("use mutual TLS with certificates issued by the cluster CA", "cluster", "certs")
 }

@@ -140,7 +140,7 @@ func TestRemoveAndReplace(t *testing.T) {
 	r.create("kept", "ann")
 	r.send(r.running, "kept", "ann", "before")
 	c.Nodes[2].Kill(t)
-	remove := []string{"remove", "n3", "--addr", c.Nodes[0].URL(), "--auth-secret-file", c.SecretFile()}
+	remove := []string{"nodes", "remove", "n3", "--addr", c.Nodes[0].URL(), "--auth-secret-file", c.SecretFile()}
 	if _, errs, code := clustertest.Run(t, remove...); code == 0 || !strings.Contains(errs, "1 instead of 3 voting replicas") {
 		t.Fatalf("remove without --yes: code %d: %s", code, errs)
 	}
@@ -201,7 +201,7 @@ func TestStatusSaysHowItIs(t *testing.T) {
 		t.Errorf("groups --json: %d, %v\n%s", code, err, out)
 	}
 	clustertest.Until(t, "three active members", func() error {
-		if out, code := ask(c.Nodes[0], "members"); code != 0 || strings.Count(out, "active") != 3 {
+		if out, code := ask(c.Nodes[0], "nodes"); code != 0 || strings.Count(out, "active") != 3 {
 			return fmt.Errorf("code %d:\n%s", code, out)
 		}
 		return nil
@@ -211,8 +211,8 @@ func TestStatusSaysHowItIs(t *testing.T) {
 	if to == leader {
 		to = c.Nodes[1]
 	}
-	says(c.Nodes[2], 0, "leads group 1", "transfer", "1", to.ID)
-	if out, code := ask(c.Nodes[0], "transfer", "1", "n9"); code != 1 || !strings.Contains(out, "no replica") {
+	says(c.Nodes[2], 0, "leads group 1", "groups", "transfer-leadership", "1", to.ID)
+	if out, code := ask(c.Nodes[0], "groups", "transfer-leadership", "1", "n9"); code != 1 || !strings.Contains(out, "no replica") {
 		t.Errorf("transfer to a stranger: %d\n%s", code, out)
 	}
 	c.Nodes[2].Kill(t)
@@ -224,7 +224,7 @@ func TestStatusSaysHowItIs(t *testing.T) {
 	}
 	for range 2 { // to a dead node, which stops nothing
 		for _, g := range []string{"1", "2"} {
-			if out, code := ask(c.Nodes[0], "transfer", g, "n3"); code != 1 {
+			if out, code := ask(c.Nodes[0], "groups", "transfer-leadership", g, "n3"); code != 1 {
 				t.Errorf("transfer to a dead node: %d\n%s", code, out)
 			}
 		}

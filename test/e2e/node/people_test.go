@@ -15,10 +15,10 @@ import (
 // the SDK, over other nodes, and are found by their names.
 func people(t *testing.T, c *clustertest.Cluster, ann terminal) {
 	t.Helper()
-	link := ann.run("", "invite", "tea", "--uses", "2")
+	link := ann.run("", "conversation", "invite", "tea", "--uses", "2")
 	_, join, _ := strings.Cut(link, "#join=")
 	cas := terminal{t, t.TempDir(), c.Nodes[2]}
-	if got := cas.run(password, "register", "cas", "--name", "Cas Öberg", "--invitation", link); !strings.HasSuffix(got, "and joined tea") {
+	if got := cas.run(password, "account", "register", "cas", "--name", "Cas Öberg", "--invitation", link); !strings.HasSuffix(got, "and joined tea") {
 		t.Errorf("register by a link says %q", got)
 	}
 

@@ -75,19 +75,19 @@ func TestLinksOfOperators(t *testing.T) {
 	choose(link, "another horse", 2, 401)
 	ann.run(password, "login", "ann")
 	other := ann.run("", "user", "reset", "ann", "--link")
-	if got := ann.run("", "whoami"); got != "ann" {
+	if got := ann.run("", "account", "whoami"); got != "ann" {
 		t.Errorf("before the link is used: whoami = %q", got)
 	}
 	choose(other, "another horse", 0, 200)
 	ann.run("another horse", "login", "ann")
 
-	bob.run(password, "register", "bob", "--invitation", ann.run("", "user", "invite"))
+	bob.run(password, "account", "register", "bob", "--invitation", ann.run("", "user", "invite"))
 	ann.run("", "send", "tea", "Is there tea?", "--create")
-	join := ann.run("", "invite", "tea")
+	join := ann.run("", "conversation", "invite", "tea")
 	if !strings.HasPrefix(brought("join", join), "tea/") {
 		t.Errorf("invite printed %s", join)
 	}
-	bob.run("", "accept", join)
+	bob.run("", "conversation", "accept", join)
 	bob.run("", "send", "tea", "There is.")
 	people(t, c, ann)
 }

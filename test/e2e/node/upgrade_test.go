@@ -68,7 +68,7 @@ func TestUpgrade(t *testing.T) {
 	}
 	says(n1, 1, fmt.Sprintf("node n3 supports only feature level %d: upgrade it", oldLevel), "upgrade", "--finalize")
 	n3.Stop(t)
-	away := fmt.Sprintf("node n3 is unreachable: start it with a version that supports feature level %d, or remove it (chatnode remove n3)", newLevel)
+	away := fmt.Sprintf("node n3 is unreachable: start it with a version that supports feature level %d, or remove it (chatnode nodes remove n3)", newLevel)
 	says(n1, 1, away, "upgrade", "--finalize")
 	n3.Binary = next
 	n3.Start(t)

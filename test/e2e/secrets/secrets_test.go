@@ -202,7 +202,7 @@ func TestWrongSecretOnOneNode(t *testing.T) {
 	n.Start(t, "--auth-secret-file", wrong)
 	clustertest.Until(t, "the node declines to seal", func() error {
 		for _, group := range []string{"1", "2"} { // repeated, because the cluster balances its leaders
-			clustertest.Run(t, "transfer", group, n.ID, "--addr", s.Nodes[0].URL(), "--auth-secret-file", s.SecretFile())
+			clustertest.Run(t, "groups", "transfer-leadership", group, n.ID, "--addr", s.Nodes[0].URL(), "--auth-secret-file", s.SecretFile())
 		}
 		if !strings.Contains(n.Log(), "another node does not accept this node's auth secret") {
 			return errors.New("it has not logged that")

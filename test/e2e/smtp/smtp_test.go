@@ -18,10 +18,10 @@ import (
 
 const site = "https://chat.example.org"
 
-// expectTest runs `chatnode test-email`, and checks its output and whether it succeeds.
+// expectTest runs `chatnode cluster test-email`, and checks its output and whether it succeeds.
 func expectTest(t *testing.T, c *clustertest.Cluster, n *clustertest.Node, to, want string) {
 	t.Helper()
-	out, errs, code := clustertest.Run(t, "test-email", to, "--addr", n.URL(), "--auth-secret-file", c.SecretFile())
+	out, errs, code := clustertest.Run(t, "cluster", "test-email", to, "--addr", n.URL(), "--auth-secret-file", c.SecretFile())
 	if !strings.Contains(out+errs, want) || (code == 0) != (want == "accepted") {
 		t.Errorf("test-email on %s exited with %d and printed %q, want %q", n.ID, code, out+errs, want)
 	}

@@ -188,7 +188,7 @@ func archivedChannel(w writer) {
 // defaultChannel creates a public channel to which new accounts are added.
 func defaultChannel(t *testing.T, c *clustertest.Cluster, conv, title string) {
 	t.Helper()
-	for _, args := range [][]string{{"create", conv, "--public", "--title", title}, {"channel", "default", conv}} {
+	for _, args := range [][]string{{"conversation", "create", conv, "--public", "--title", title}, {"channel", "default", conv}} {
 		if _, stderr, code := clustertest.Run(t, append(args, "--addr", c.Nodes[0].URL(), "--token", c.AdminToken(t))...); code != 0 {
 			t.Fatal(stderr)
 		}

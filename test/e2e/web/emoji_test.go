@@ -36,9 +36,9 @@ func customEmoji(w, phone writer) {
 			w.t.Fatalf("chatnode %v printed %s%s, want %q", args, stdout, stderr, want)
 		}
 	}
-	command("added 1 of 2", "emoji", "add", images)
+	command("added 1 of 2", "workspace", "emoji", "add", images)
 	command("the image is not in the export", "import", "mattermost", export)
-	command("party_parrot\nshipit\n", "emoji", "list")
+	command("party_parrot\nshipit\n", "workspace", "emoji", "list")
 
 	const loaded = "e.alt + e.naturalWidth"
 	w.load("") // discards the list that was cached in the previous step
@@ -55,7 +55,7 @@ func customEmoji(w, phone writer) {
 	phone.expects(".reactions img", loaded, ":party_parrot:8")
 	accessible(phone.person)
 
-	command("removed", "emoji", "remove", "party_parrot")
+	command("removed", "workspace", "emoji", "remove", "party_parrot")
 	w.awaitSetting(":shipit:") // favorites are saved after a pause
 	w.load("")
 	w.expects(".text img, .reactions img", loaded, ":shipit:8")

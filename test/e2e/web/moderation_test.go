@@ -101,11 +101,11 @@ func TestModeratorsSeeReportedButtons(t *testing.T) {
 	call[bool](ops, "press", ".btn", "Use a token")
 	call[bool](ops, "fill", "#token", tm.AdminToken(t))
 	call[bool](ops, "press", ".btn.main", "Open the console")
-	out := tm.cli(t, n, "reports")
+	out := tm.cli(t, n, "workspace", "reports")
 	for _, label := range []string{"Cheap watches", "Cheap pills"} {
 		call[string](ops, "says", ".report", label)
 		if !strings.Contains(out, label) {
-			t.Errorf("chatnode reports omits %q:\n%s", label, out)
+			t.Errorf("chatnode workspace reports omits %q:\n%s", label, out)
 		}
 	}
 }
@@ -168,8 +168,8 @@ func TestTeamStory(t *testing.T) {
 	call[bool](ops, "press", "dialog button", "Resolve report")
 	call[string](ops, "says", "main", "No open reports")
 	call[bool](ops, "gone", `a[href="/console/reports"] .badge`)
-	if out := tm.cli(t, n, "reports", "--resolved"); !strings.Contains(out, "revoke_link ban delete_message delete_all") {
-		t.Errorf("chatnode reports --resolved prints:\n%s", out)
+	if out := tm.cli(t, n, "workspace", "reports", "--resolved"); !strings.Contains(out, "revoke_link ban delete_message delete_all") {
+		t.Errorf("chatnode workspace reports --resolved prints:\n%s", out)
 	}
 
 	call[string](ann, "says", ".system", "banned eve")
@@ -228,10 +228,10 @@ func (tm team) moderateInChat(ann, eve *person, n *clustertest.Node) {
 	call[string](eve, "says", ".closed", "restricted you from posting until")
 	call[string](eve, "says", ".closed", "No advertising")
 	eve.review("moderation restricted")
-	if out := tm.cli(t, n, "restrictions", "design", "--user", "ida"); !strings.Contains(out, "No advertising") {
-		t.Errorf("chatnode restrictions prints:\n%s", out)
+	if out := tm.cli(t, n, "conversation", "restrictions", "design", "--user", "ida"); !strings.Contains(out, "No advertising") {
+		t.Errorf("chatnode conversation restrictions prints:\n%s", out)
 	}
-	tm.cli(t, n, "restrict", "design", "eve", "--for", "1s", "--user", "ida")
+	tm.cli(t, n, "conversation", "restrict", "design", "eve", "--for", "1s", "--user", "ida")
 	call[bool](eve, "write", "Cheap hotels") // the composer returns when the restriction expires
 
 	call[bool](ann, "choose", "Cheap hotels", "Ban sender")

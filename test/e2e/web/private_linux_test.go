@@ -80,13 +80,13 @@ func (s shell) joins(host device) {
 		line, _ := screen.ReadString('\n')
 		host.do("typeCode", strings.TrimSpace(strings.TrimPrefix(line, "Enter this code on your other device:")))
 		host.do("says", ".readers .note", "can now read")
-	}, "device", "join")
+	}, "account", "device", "join")
 }
 
 func (s shell) letsIn(guest device) {
 	s.t.Helper()
 	guest.do("askToBeLetIn")
-	s.talk(func(_ *bufio.Reader, keyboard io.Writer) { fmt.Fprintln(keyboard, guest.do("codeShown")) }, "device", "approve")
+	s.talk(func(_ *bufio.Reader, keyboard io.Writer) { fmt.Fprintln(keyboard, guest.do("codeShown")) }, "account", "device", "approve")
 	guest.do("says", ".readers .set", "Link a device")
 }
 
@@ -117,7 +117,7 @@ func (p *party) round(when string) {
 		d.do("reads", p.written...)
 	}
 	for _, s := range p.shells {
-		out := s.run("history", p.conv, "--from", "1")
+		out := s.run("tail", p.conv, "--from", "1")
 		for _, text := range p.written {
 			if !strings.Contains(out, text.(string)) {
 				p.t.Fatalf("the terminal of %s does not read %q:\n%s", s.user, text, out)
@@ -151,7 +151,7 @@ func TestPrivateEverywhere(t *testing.T) {
 	annShell.letsIn(annFox)
 	bob.letsIn(bobFox)
 	bobShell.joins(bobFox)
-	cy.run("device")
+	cy.run("account", "device")
 	ann.do("addMember", "cy")
 	p.browsers, p.shells = []device{ann, annFox, bob, bobFox}, []shell{annShell, bobShell, cy}
 	p.round("with more devices and a member")
@@ -163,13 +163,13 @@ func TestPrivateEverywhere(t *testing.T) {
 	p.browsers, p.shells = p.browsers[1:], p.shells[:2]
 	p.round("without a node, a member and a device")
 	ann.do("says", ".locked", "This device was removed")
-	if out := cy.run("history", p.conv, "--from", "1"); strings.Contains(out, "without a node") {
+	if out := cy.run("tail", p.conv, "--from", "1"); strings.Contains(out, "without a node") {
 		t.Errorf("a former member reads on:\n%s", out)
 	}
 	c.Nodes[1].Start(t)
 	c.WaitHealthy(t)
 
-	code := strings.Fields(bobShell.run("device", "recovery"))
+	code := strings.Fields(bobShell.run("account", "device", "recovery"))
 	bob.load(url + "/healthz")
 	bob.do("loseStorage")
 	bob.load(url + "/c/" + p.conv)

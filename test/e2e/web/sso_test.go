@@ -193,7 +193,7 @@ func TestSSO(t *testing.T) {
 			b.Get(b.Follow(b.LogIn(b.Follow(link), "bob").String()).String())
 		},
 	} {
-		if out, err := f.terminal(t, homes[via], answer, "login", "--company", "--via", via); err != nil || !strings.Contains(out, "signed in as staff:bob") {
+		if out, err := f.terminal(t, homes[via], answer, "login", "--sso", "--via", via); err != nil || !strings.Contains(out, "signed in as staff:bob") {
 			t.Fatalf("login via %s: %s, %v", via, out, err)
 		}
 	}
@@ -211,7 +211,7 @@ func TestSSO(t *testing.T) {
 	call[string](bob, "says", ".door", "Your session has expired")
 	for via, home := range homes {
 		clustertest.Until(t, "the end of the terminal's session", func() error {
-			if out, err := f.terminal(t, home, nil, "whoami"); err == nil {
+			if out, err := f.terminal(t, home, nil, "account", "whoami"); err == nil {
 				return fmt.Errorf("via %s it is still %s", via, out)
 			}
 			return nil
@@ -265,7 +265,7 @@ func TestSSOAfterACrash(t *testing.T) {
 	t.Parallel()
 	f, home := newSSOCluster(t, 3, true), t.TempDir()
 	confirm := func(line string) { f.idp.Confirm(t, strings.TrimPrefix(line, "and enter the code "), "bob", true) }
-	if out, err := f.terminal(t, home, confirm, "login", "--company"); err != nil {
+	if out, err := f.terminal(t, home, confirm, "login", "--sso"); err != nil {
 		t.Fatalf("%s: %v", out, err)
 	}
 	const checked = `chatnode_company_events_total{event="check_passed"`
@@ -279,7 +279,7 @@ func TestSSOAfterACrash(t *testing.T) {
 		return errors.New("none yet")
 	})
 	// The count comes before the new token is stored, and a later write to the same group after it.
-	if out, err := f.terminal(t, home, nil, "address", "bob@example.com"); err != nil {
+	if out, err := f.terminal(t, home, nil, "account", "email", "bob@example.com"); err != nil {
 		t.Fatalf("%s: %v", out, err)
 	}
 	leader.Kill(t)

@@ -67,7 +67,7 @@ func TestIncomingWebhooks(t *testing.T) {
 	_, err := ann.Create(t.Context(), client.Conversation{Conv: "ops", Members: []chat.Change{{User: "abe", Role: chat.Admin}, {User: "bob", Role: chat.Writer}}})
 	check(t, err)
 	cli := func(user string, args ...string) string {
-		stdout, stderr, _ := clustertest.Run(t, append([]string{"incoming-webhook", "--addr", node.URL(), "--token", c.Token(t, user)}, args...)...)
+		stdout, stderr, _ := clustertest.Run(t, append([]string{"conversation", "incoming-webhook", "--addr", node.URL(), "--token", c.Token(t, user)}, args...)...)
 		return strings.TrimSpace(stdout + stderr)
 	}
 	want := func(r response, status int, body string) {

@@ -71,7 +71,7 @@ cluster continues the change even if this command exits.`,
 			return c.NotANode()
 		}
 		if *wait <= 0 {
-			return a.Printf("the change has started; run chatnode certs to see its progress\n")
+			return a.Printf("the change has started; run chatnode cluster certs to see its progress\n")
 		}
 		return a.awaitCerts(ctx, c, change.Version, time.Now().Add(*wait))
 	})
@@ -81,7 +81,7 @@ func (a *app) awaitCerts(ctx context.Context, c *adminclient.Client, version uin
 	for {
 		var now admin.Certificates
 		if err := c.Get(ctx, certsPath, &now); err != nil {
-			return fmt.Errorf("%w; the certificate change continues in the background: run chatnode certs to see its progress", err)
+			return fmt.Errorf("%w; the certificate change continues in the background: run chatnode cluster certs to see its progress", err)
 		}
 		if now.Version >= version && now.State == admin.PeerTLSOn && len(now.WaitsFor) == 0 {
 			return a.Printf("%s\n", certsText(now))
@@ -95,7 +95,7 @@ func (a *app) awaitCerts(ctx context.Context, c *adminclient.Client, version uin
 func certsText(c admin.Certificates) string {
 	authorities := strings.Join(c.Authorities, " with ")
 	text := map[string]string{
-		admin.PeerTLSOff:      "the nodes do not use TLS with each other: run chatnode certs enable to turn it on",
+		admin.PeerTLSOff:      "the nodes do not use TLS with each other: run chatnode cluster certs enable to turn it on",
 		admin.PeerTLSOperator: "the nodes use mutual TLS with operator-provided certificates (tls.peer_cert)",
 		admin.PeerTLSEnabling: "the nodes are switching to mutual TLS",
 		admin.PeerTLSRotating: "the nodes use mutual TLS and are replacing certificate authority " + authorities,

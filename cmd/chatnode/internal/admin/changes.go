@@ -265,7 +265,7 @@ func (a *app) printChangeStream(state admin.ChangeStreamState) error {
 	case state.Enabled:
 		return a.Printf("the change stream is enabled\n")
 	case state.EnabledSlots > 0:
-		return a.Printf("the change stream is enabled for only %d of %d slots: run chatnode changes enable or chatnode changes disable\n",
+		return a.Printf("the change stream is enabled for only %d of %d slots: run chatnode cluster changes enable or chatnode cluster changes disable\n",
 			state.EnabledSlots, shard.Slots)
 	}
 	return a.Printf("the change stream is disabled\n")

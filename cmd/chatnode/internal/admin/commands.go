@@ -1,7 +1,11 @@
 // Package admin has the commands for operators: they manage a cluster, its backups and its user accounts.
 package admin
 
-import "github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
+import (
+	"github.com/spf13/cobra"
+
+	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
+)
 
 // app is the receiver of this package's commands.
 type app struct{ *cli.App }
@@ -26,24 +30,37 @@ func Commands(shared *cli.App) []cli.Command {
 		{New: a.workspaceCommand, Heading: "Workspace"},
 
 		{New: a.addNodeCommand, Under: "nodes"},
-		{New: a.drainCommand, Under: "nodes", Was: "drain"},
-		{New: a.removeCommand, Under: "nodes", Was: "remove"},
-		{New: a.transferLeadershipCommand, Under: "groups", Was: "transfer-leadership"},
+		{New: a.drainCommand, Under: "nodes"},
+		{New: a.removeCommand, Under: "nodes"},
+		{New: a.transferLeadershipCommand, Under: "groups"},
 		{New: a.preferZoneCommand, Under: "groups"},
 
-		{New: a.joinTokenCommand, Under: "cluster", Was: "join-token"},
-		{New: a.certsCommand, Under: "cluster", Was: "certs"},
-		{New: a.auditCommand, Under: "cluster", Was: "audit"},
-		{New: a.debugCommand, Under: "cluster", Was: "debug"},
-		{New: a.changesCommand, Under: "cluster", Was: "changes"},
-		{New: a.clusterWebhookCommand, Under: "cluster", Was: "cluster-webhook"},
-		{New: a.testEmailCommand, Under: "cluster", Was: "test-email"},
+		{New: a.joinTokenCommand, Under: "cluster"},
+		{New: a.certsCommand, Under: "cluster"},
+		{New: a.auditCommand, Under: "cluster"},
+		{New: a.debugCommand, Under: "cluster"},
+		{New: a.changesCommand, Under: "cluster"},
+		{New: a.clusterWebhookCommand, Under: "cluster"},
+		{New: a.testEmailCommand, Under: "cluster"},
 
 		{New: a.twoFactorPolicyCommand, Under: "workspace"},
-		{New: a.reportsCommand, Under: "workspace", Was: "reports"},
-		{New: a.scimCommand, Under: "workspace", Was: "scim"},
+		{New: a.reportsCommand, Under: "workspace"},
+		{New: a.scimCommand, Under: "workspace"},
 		{New: a.userGroupCommand, Under: "workspace"},
-		{New: a.emojiCommand, Under: "workspace", Was: "emoji"},
-		{New: a.conversationsCommand, Under: "workspace", Was: "conversations"},
+		{New: a.emojiCommand, Under: "workspace"},
+		{New: a.conversationsCommand, Under: "workspace"},
+
+		// Texts that cannot change name these without "cluster": replicated results in fsm/meta, and installed configuration files.
+		{New: hidden(a.joinTokenCommand)},
+		{New: hidden(a.certsCommand)},
+		{New: hidden(a.testEmailCommand)},
+	}
+}
+
+func hidden(build func() *cobra.Command) func() *cobra.Command {
+	return func() *cobra.Command {
+		cmd := build()
+		cmd.Hidden = true
+		return cmd
 	}
 }

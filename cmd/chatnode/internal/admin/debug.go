@@ -38,7 +38,7 @@ func (a *app) debugCommand() *cobra.Command {
 		Example: "  chatnode cluster debug bundle report.tgz",
 		Args:    cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
-			return cli.UsageError("missing subcommand: use chatnode debug bundle FILE.tgz")
+			return cli.UsageError("missing subcommand: use chatnode cluster debug bundle FILE.tgz")
 		},
 	}
 	cmd.AddCommand(a.bundleCommand())

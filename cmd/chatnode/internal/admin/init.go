@@ -114,7 +114,7 @@ func (a *app) requestCluster(ctx context.Context, c *adminclient.Client) error {
 		return err
 	}
 	if err := a.Printf("join token (shown once; other nodes need it): %s\n", made.JoinToken); err != nil {
-		return fmt.Errorf("cannot print the join token (create a new one with chatnode join-token rotate): %w", err)
+		return fmt.Errorf("cannot print the join token (create a new one with chatnode cluster join-token rotate): %w", err)
 	}
 	return nil
 }

@@ -49,13 +49,13 @@ the command keeps trying for a minute.`,
 		token := datadir.RandomHex(datadir.JoinTokenMin)
 		err := setSharedToken(ctx, c, token)
 		if code := chat.CodeOf(err); code == chat.Unavailable || code == chat.Timeout {
-			return fmt.Errorf("%w; the old token may already be revoked, so run chatnode join-token rotate again", err)
+			return fmt.Errorf("%w; the old token may already be revoked, so run chatnode cluster join-token rotate again", err)
 		}
 		if err != nil {
 			return err
 		}
 		if _, err = fmt.Fprintln(a.Stdout, token); err != nil {
-			return fmt.Errorf("cannot print the new join token, so run chatnode join-token rotate again: %w", err)
+			return fmt.Errorf("cannot print the new join token, so run chatnode cluster join-token rotate again: %w", err)
 		}
 		return nil
 	})

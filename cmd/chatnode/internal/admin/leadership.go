@@ -15,9 +15,8 @@ import (
 
 func (a *app) transferLeadershipCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use:     "transfer-leadership GROUP NODE",
-		Aliases: []string{"transfer"},
-		Short:   "Make another node the leader of a Raft group",
+		Use:   "transfer-leadership GROUP NODE",
+		Short: "Make another node the leader of a Raft group",
 		Long: `Transfer the leadership of a Raft group to NODE, which must be a voter in that
 group. The cluster balances leaders across nodes automatically, so it may move
 the leadership again later.`,

@@ -130,7 +130,7 @@ resolved. The command fails if another moderator has already resolved the case.`
 		id, err := strconv.ParseUint(args[0], 10, 64)
 		req.ID = chat.Seq(id)
 		if err != nil || id == 0 {
-			return cli.UsageError(`ID must be the number of a case: run "chatnode reports" to list the cases`)
+			return cli.UsageError(`ID must be the number of a case: run "chatnode workspace reports" to list the cases`)
 		}
 		req.Actions = slices.DeleteFunc(chat.ReportActions(), func(action chat.ReportAction) bool { return !*selected[action] })
 		if len(req.Actions) == 0 {

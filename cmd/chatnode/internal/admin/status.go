@@ -31,7 +31,6 @@ totals and the first rows that need attention. Use --all to print everything.`
 
 func (a *app) nodesCommand() *cobra.Command {
 	cmd := a.listCommand("nodes", "List, drain or remove the nodes of the cluster", view.writeNodes, func(r admin.ClusterReport) any { return r.Nodes })
-	cmd.Aliases = []string{"members"}
 	cmd.Example = "  chatnode nodes"
 	return cmd
 }

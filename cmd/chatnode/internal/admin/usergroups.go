@@ -21,7 +21,6 @@ const userGroupExample = "  chatnode workspace user-group "
 
 func (a *app) userGroupCommand() *cobra.Command {
 	cmd := cli.Noun("user-group", "Manage user groups, which people can mention", userGroupExample+"create support ann bob")()
-	cmd.Aliases = []string{"user-groups"}
 	add := &cobra.Command{
 		Use: "add HANDLE USER...", Short: "Add members to a user group", Example: userGroupExample + "add support cas", Args: cobra.MinimumNArgs(2),
 	}

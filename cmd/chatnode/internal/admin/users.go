@@ -394,7 +394,6 @@ receives nothing until its owner registers it again.`,
   chatnode user sessions bob --revoke DEVICE`,
 		Args: cobra.ExactArgs(1),
 	}
-	cli.AliasFlags(cmd.Flags(), map[string]string{"end": "revoke"})
 	cmd.Flags().StringVar(&end, "revoke", "", "revoke the session, API key or subscription with this ID (the DEVICE column)")
 	return a.WithClient(cmd, func(ctx context.Context, c *adminclient.Client, args []string) error {
 		if end != "" {

@@ -94,7 +94,7 @@ func (a *app) webhookListCommand() *cobra.Command {
 				since := time.UnixMilli(f.SinceMS).UTC().Format(time.RFC3339)
 				fmt.Fprintf(a.Stdout, "%s, lane %d, since %s: %s\n", cli.OneLine(w.Name), f.Lane, since, cli.OneLine(f.Error))
 				if f.Event != "" {
-					fmt.Fprintf(a.Stdout, "  if the receiver can never accept it: chatnode cluster-webhook resume %s --skip-event %s\n",
+					fmt.Fprintf(a.Stdout, "  if the receiver can never accept it: chatnode cluster webhook resume %s --skip-event %s\n",
 						cli.OneLine(w.Name), cli.ShellQuote(cli.OneLine(f.Event)))
 				}
 			}
@@ -183,7 +183,7 @@ func (a *app) webhookDeleteCommand() *cobra.Command {
 			return err
 		}
 		if !response.Deleted {
-			return fmt.Errorf("there is no cluster webhook %s; chatnode cluster-webhook list shows the names", cli.OneLine(args[0]))
+			return fmt.Errorf("there is no cluster webhook %s; chatnode cluster webhook list shows the names", cli.OneLine(args[0]))
 		}
 		return a.Printf("deleted the cluster webhook %s\n", cli.OneLine(response.Name))
 	})

@@ -4,14 +4,12 @@ import "github.com/spf13/cobra"
 
 // Command declares a command and its place in the command tree. The help, the shell completion, the man pages and the reference follow from it.
 type Command struct {
-	// New builds the command with its flags and subcommands. It is called once for each spelling, because a cobra command has only one parent.
+	// New builds the command with its flags and subcommands.
 	New func() *cobra.Command
 	// Under is the top-level command to which this one belongs, or "" if it is itself at the top level.
 	Under string
 	// Heading is the section of the parent's help that lists the command. Either all commands of a parent have one, or none.
 	Heading string
-	// Was is the top-level name under which the command was released, if it has moved. That spelling keeps working, with the command's aliases.
-	Was string
 }
 
 // Noun returns the constructor of a command that only groups others.

@@ -1,21 +1,11 @@
 package cli
 
 import (
-	"cmp"
 	"fmt"
 	"strings"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 )
-
-// AliasFlags makes fs accept flag names from earlier releases without listing them in the help. The map goes from the
-// old name to the current one.
-func AliasFlags(fs *pflag.FlagSet, renamed map[string]string) {
-	fs.SetNormalizeFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
-		return pflag.NormalizedName(cmp.Or(renamed[name], name))
-	})
-}
 
 // FlagText returns the value of a flag, "" if the command has no such flag.
 func FlagText(cmd *cobra.Command, name string) string {

@@ -72,15 +72,15 @@ func (a *app) listKeptWebhooks(ctx context.Context, c *adminclient.Client) {
 		fmt.Fprintf(a.Stderr, "warning: the password was changed, but your incoming webhooks could not be listed: %v\n", err)
 	}
 	for _, w := range own.Webhooks {
-		fmt.Fprintf(a.Stderr, "Your webhook %q keeps working. If you do not recognize it, run: chatnode incoming-webhook revoke %s %s\n", w.Name, w.Conv, w.ID)
+		fmt.Fprintf(a.Stderr, "Your webhook %q keeps working. If you do not recognize it, run: chatnode conversation incoming-webhook revoke %s %s\n",
+			w.Name, w.Conv, w.ID)
 	}
 }
 
 func (a *app) deleteAccountCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use:     "delete",
-		Aliases: []string{"unregister"},
-		Short:   "Permanently delete your own account",
+		Use:   "delete",
+		Short: "Permanently delete your own account",
 		Long: `Permanently delete your account, after prompting for your password. This revokes
 your sessions and removes you from all conversations. Your messages remain, and
 no one else can register your username.`,
@@ -115,7 +115,6 @@ func (a *app) sessionsCommand() *cobra.Command {
   chatnode account sessions --revoke DEVICE`,
 		Args: cobra.NoArgs,
 	}
-	cli.AliasFlags(cmd.Flags(), map[string]string{"end": "revoke"})
 	cmd.Flags().StringVar(&end, "revoke", "", "revoke the session with this device ID")
 	return a.WithClient(cmd, func(ctx context.Context, c *adminclient.Client, _ []string) error {
 		if end != "" {

@@ -57,7 +57,7 @@ conversation join".`,
 	return cmd
 }
 
-// hintAtSubcommand explains a fruitless search such as "chatnode channels create tea". It is not an error, because scripts may search for any word.
+// hintAtSubcommand explains a fruitless search such as "chatnode conversation browse create tea". It is not an error, because scripts may search for any word.
 func (a *app) hintAtSubcommand(root *cobra.Command, words []string) {
 	for _, noun := range []string{"conversation", "channel"} {
 		if meant := cli.Subcommand(cli.Subcommand(root, noun), words[0]); meant != nil {
@@ -75,7 +75,8 @@ func (a *app) joinChannelCommand() *cobra.Command {
 		Args:    cobra.ExactArgs(1),
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		return a.inConversation(cmd, args[0], "run chatnode channels to list the channels that you can join", func(c *client.Client, conv chat.ConvID) error {
+		const advice = "run chatnode conversation browse to list the channels that you can join"
+		return a.inConversation(cmd, args[0], advice, func(c *client.Client, conv chat.ConvID) error {
 			ctx, cancel := requestContext(cmd)
 			defer cancel()
 			if _, err := c.Join(ctx, conv); chat.CodeOf(err) != chat.AlreadyMember {

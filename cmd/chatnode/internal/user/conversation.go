@@ -181,9 +181,8 @@ func conversationData(fs *pflag.FlagSet) (chat.Data, error) {
 
 func (a *app) updateCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use:     "update CONVERSATION",
-		Aliases: []string{"alter"},
-		Short:   "Change the settings of a conversation",
+		Use:   "update CONVERSATION",
+		Short: "Change the settings of a conversation",
 		Long: `Change the title, topic, avatar, message retention or slow mode of a
 conversation, its permissions, its member limit, or the history that new members
 see, or make a channel public. Settings that you do not specify keep their
@@ -205,7 +204,6 @@ needs --yes to publish a private channel that has messages.`,
 		Args: cobra.ExactArgs(1),
 	}
 	fs := cmd.Flags()
-	cli.AliasFlags(fs, map[string]string{"keep": "retention", "slow": "slow-mode"})
 	sharedSettingFlags(fs)
 	fs.Bool("listed", false, "list the public channel in the channel directory, so that any user can join (undo with --listed=false)")
 	fs.Bool("yes", false, "confirm that existing messages are deleted by --retention, or published by --open")
@@ -258,7 +256,6 @@ is a public channel, they become members, who can read all public channels.`,
   chatnode conversation invite tea --revoke 'https://chat.example.org/#join=tea/CODE'`,
 		Args: cobra.ExactArgs(1),
 	}
-	cli.AliasFlags(cmd.Flags(), map[string]string{"take-back": "revoke", "reader": "read-only"})
 	cmd.Flags().IntVar(&uses, "uses", 1, "maximum number of users who can join with the link")
 	cmd.Flags().DurationVar(&expires, "expires", 7*24*time.Hour, "how long the link stays valid")
 	cmd.Flags().BoolVar(&reader, "read-only", false, "give invited users read-only access")
@@ -334,7 +331,6 @@ func (a *app) acceptCommand() *cobra.Command {
 func (a *app) transferOwnershipCommand() *cobra.Command {
 	return a.conversationCommand(&cobra.Command{
 		Use:     "transfer-ownership CONVERSATION USER",
-		Aliases: []string{"handover"},
 		Short:   "Make another member the owner of a conversation",
 		Example: "  chatnode conversation transfer-ownership tea bob",
 		Args:    cobra.ExactArgs(2),

@@ -24,7 +24,7 @@ import (
 // personWait is the timeout of a device command. It includes the time that the user needs to get to the other device.
 const personWait = 10 * time.Minute
 
-// devices holds the state of one chatnode device subcommand.
+// devices holds the state of one chatnode account device subcommand.
 type devices struct {
 	*app
 	cmd *cobra.Command
@@ -46,8 +46,8 @@ user and server address. Set CHATNODE_DEVICE_DIR to store them elsewhere and to
 use the same keys for all addresses of one server.`
 
 func (a *app) deviceCommand() *cobra.Command {
-	sub := func(use, short string, args cobra.PositionalArgs, do deviceAction, aliases ...string) *cobra.Command {
-		cmd := &cobra.Command{Use: use, Aliases: aliases, Short: short, Args: args}
+	sub := func(use, short string, args cobra.PositionalArgs, do deviceAction) *cobra.Command {
+		cmd := &cobra.Command{Use: use, Short: short, Args: args}
 		cmd.Example = "  chatnode account device " + cmd.Name()
 		cmd.RunE = func(cmd *cobra.Command, args []string) error { return a.onDevices(cmd, args, do) }
 		clientFlags(cmd)
@@ -65,16 +65,16 @@ interrupted.`
 	remove.Example += " 5d41402a"
 	recoverDevice := sub("recover", "Link this device with a recovery code", cobra.NoArgs, (*devices).recover)
 	recoverDevice.Example += "\n  chatnode account device recover < recovery-code.txt"
-	safetyNumber := sub("safety-number [USER]", "Print your safety number, or another user's to verify it", cobra.MaximumNArgs(1), (*devices).code, "code")
+	safetyNumber := sub("safety-number [USER]", "Print your safety number, or another user's to verify it", cobra.MaximumNArgs(1), (*devices).code)
 	safetyNumber.Example += "\n  chatnode account device safety-number bob"
 	cmd.AddCommand(
 		remove, recoverDevice, safetyNumber,
 		sub("list", "List your devices and recovery codes", cobra.NoArgs, (*devices).list),
 		sub("join", "Link this device by approving it on another one", cobra.NoArgs, (*devices).join),
-		sub("approve", "Approve a new device by entering the code that it shows", cobra.NoArgs, (*devices).letIn, "let-in", "add"),
+		sub("approve", "Approve a new device by entering the code that it shows", cobra.NoArgs, (*devices).letIn),
 		sub("recovery", "Create a recovery code, which is shown only once", cobra.NoArgs, (*devices).recovery),
-		sub("reset-keys", "Reset your encryption keys after losing all devices and recovery codes", cobra.NoArgs, (*devices).startAnew, "start-anew"),
-		sub("dispute-reset", "Warn other users that someone else reset your keys", cobra.NoArgs, (*devices).deny, "deny"),
+		sub("reset-keys", "Reset your encryption keys after losing all devices and recovery codes", cobra.NoArgs, (*devices).startAnew),
+		sub("dispute-reset", "Warn other users that someone else reset your keys", cobra.NoArgs, (*devices).deny),
 		sub("accept-restore", "Confirm that the server was restored from a backup", cobra.NoArgs, (*devices).acceptRestore),
 		sub("forget", "Delete your encryption keys from this machine", cobra.NoArgs, (*devices).forget),
 	)
@@ -129,7 +129,7 @@ func (d *devices) list(ctx context.Context, _ []string) error {
 func (d *devices) join(ctx context.Context, _ []string) error {
 	st, err := d.d.Status(ctx)
 	if err == nil && !st.Ready {
-		fmt.Fprintln(d.Stderr, "On a linked device, run chatnode device approve, or open Settings > Devices > Link a device in the web client.")
+		fmt.Fprintln(d.Stderr, "On a linked device, run chatnode account device approve, or open Settings > Devices > Link a device in the web client.")
 		err = d.d.AskToBeLetIn(ctx, func(code string) {
 			fmt.Fprintf(d.Stdout, "Enter this code on your other device: %s %s\n", code[:3], code[3:])
 		})
@@ -164,7 +164,7 @@ func (d *devices) confirm(ctx context.Context, warning string) error {
 }
 
 func (d *devices) letIn(ctx context.Context, _ []string) error {
-	fmt.Fprintln(d.Stderr, "Waiting for the new device. On that device, run chatnode device join, or open an encrypted conversation in the web client.")
+	fmt.Fprintln(d.Stderr, "Waiting for the new device. On that device, run chatnode account device join, or open an encrypted conversation in the web client.")
 	guest, err := d.d.Await(ctx)
 	if err != nil {
 		return err
@@ -182,7 +182,7 @@ func (d *devices) letIn(ctx context.Context, _ []string) error {
 	if err != nil {
 		return err
 	}
-	return d.Printf("%s can now read your encrypted conversations. To undo it: chatnode device remove %s\n", name, shortID(id))
+	return d.Printf("%s can now read your encrypted conversations. To undo it: chatnode account device remove %s\n", name, shortID(id))
 }
 
 func (d *devices) remove(ctx context.Context, names []string) error {
@@ -199,7 +199,7 @@ func (d *devices) remove(ctx context.Context, names []string) error {
 			}
 		}
 		if len(ids) == found {
-			return fmt.Errorf("%q is not one of your other devices (see chatnode device list); to remove this device, run the command on another one", name)
+			return fmt.Errorf("%q is not one of your other devices (see chatnode account device list); to remove this device, run the command on another one", name)
 		}
 	}
 	began := false
@@ -213,7 +213,8 @@ func (d *devices) remove(ctx context.Context, names []string) error {
 		fmt.Fprintln(d.Stderr)
 	}
 	if err != nil && began {
-		return fmt.Errorf("%w\nthe device was removed, but some conversations have not been updated yet: run chatnode device remove without an ID to finish", err)
+		return fmt.Errorf("%w\nthe device was removed, but some conversations have not been updated yet: "+
+			"run chatnode account device remove without an ID to finish", err)
 	}
 	if err != nil {
 		return err
@@ -255,7 +256,7 @@ func (d *devices) startAnew(ctx context.Context, _ []string) error {
 		return err
 	}
 	if st.Ready {
-		return errors.New("this device is linked, so a key reset is not needed: remove your lost devices with chatnode device remove")
+		return errors.New("this device is linked, so a key reset is not needed: remove your lost devices with chatnode account device remove")
 	}
 	err = d.confirm(ctx, "Reset your keys only if you have lost all your devices and recovery codes. You stay in your encrypted conversations,\n"+
 		"but cannot read them until another member approves you. Your encrypted notes to yourself will be lost.")
@@ -273,7 +274,7 @@ func (d *devices) deny(ctx context.Context, _ []string) error {
 	if err := d.d.Deny(ctx); err != nil {
 		return err
 	}
-	return d.Printf("Other users will see that you dispute the key reset. Change your password now with chatnode password.\n")
+	return d.Printf("Other users will see that you dispute the key reset. Change your password now with chatnode account password.\n")
 }
 
 func (d *devices) code(ctx context.Context, args []string) error {

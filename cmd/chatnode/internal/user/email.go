@@ -16,9 +16,8 @@ import (
 func (a *app) emailCommand() *cobra.Command {
 	var remove, verify, status bool
 	cmd := &cobra.Command{
-		Use:     "email [EMAIL]",
-		Aliases: []string{"address"},
-		Short:   "List, add, verify or remove your email addresses",
+		Use:   "email [EMAIL]",
+		Short: "List, add, verify or remove your email addresses",
 		Long: `With EMAIL, add an email address to your account. You can then sign in with that
 address instead of your username. Without EMAIL, list your email addresses.
 

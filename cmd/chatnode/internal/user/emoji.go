@@ -2,6 +2,7 @@ package user
 
 import (
 	"context"
+	"strings"
 
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/internal/emoji"
@@ -18,7 +19,7 @@ func withEmoji(complete func(context.Context, client.Message) client.Message) fu
 
 // commandWithEmoji expands emoji shortcodes in the slash commands that send text.
 func commandWithEmoji(line string) string {
-	switch name, _ := cutCommand(line); name {
+	switch name, _, _ := strings.Cut(line, " "); name {
 	case "/reply", "/thread-reply", "/react", "/unreact", "/edit":
 		return emoji.Expand(line)
 	}

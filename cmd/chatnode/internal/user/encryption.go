@@ -21,14 +21,13 @@ import (
 
 const (
 	notAudited = "the encryption has not been independently audited"
-	saveCode   = "Create a recovery code with chatnode device recovery. Without one, losing all your devices locks you out of these messages."
+	saveCode   = "Create a recovery code with chatnode account device recovery. Without one, losing all your devices locks you out of these messages."
 
 	firstDeviceWait = 5 * time.Second
 	toldFile        = "told" // key store file with the time of the latest device reported to the user
 )
 
 func encryptedFlag(cmd *cobra.Command) {
-	cli.AliasFlags(cmd.Flags(), map[string]string{"private": "encrypted"})
 	cmd.Flags().Bool("encrypted", false, "use an end-to-end encrypted conversation; "+notAudited)
 }
 
@@ -88,7 +87,7 @@ func mayCreate(ctx context.Context, c *client.Client, conv chat.ConvID) (bool, e
 	}
 	if !chat.IsPrivate(conv) {
 		if info, _ := c.Info(ctx, twin); info.Head > 0 { // Head is set even if this device cannot decrypt the conversation
-			return false, fmt.Errorf("your conversation %s is encrypted: add --encrypted, or run chatnode create %[1]s to create an unencrypted one", conv)
+			return false, fmt.Errorf("your conversation %s is encrypted: add --encrypted, or run chatnode conversation create %[1]s to create an unencrypted one", conv)
 		}
 	}
 	return true, nil
@@ -135,7 +134,7 @@ func (a *app) sayAll(lines []string) {
 // reported every time.
 func deviceNews(dir *deviceDir, st *client.DeviceStatus) (news []string) {
 	if st.Replaced {
-		return []string{"Your keys were reset from another device. If that was not you, run chatnode device dispute-reset and change your password."}
+		return []string{"Your keys were reset from another device. If that was not you, run chatnode account device dispute-reset and change your password."}
 	}
 	own := slices.IndexFunc(st.Devices, func(d sealed.Listed) bool { return d.ID == st.Own })
 	if own < 0 {
@@ -147,7 +146,7 @@ func deviceNews(dir *deviceDir, st *client.DeviceStatus) (news []string) {
 	for _, d := range st.Devices[own+1:] {
 		if d.TimeMS > toldMS && d.By != st.Own {
 			newestMS = max(newestMS, d.TimeMS)
-			news = append(news, fmt.Sprintf("%s can now read your encrypted conversations. If you did not approve it, run: chatnode device remove %s",
+			news = append(news, fmt.Sprintf("%s can now read your encrypted conversations. If you did not approve it, run: chatnode account device remove %s",
 				deviceTitle(d), removalOf(st, d)))
 		}
 	}

@@ -28,9 +28,8 @@ type entries = iter.Seq2[chat.Entry, error]
 
 func (a *app) exportPrivateCommand() *cobra.Command {
 	return a.plaintextExport(&cobra.Command{
-		Use:     "encrypted NAME FILE",
-		Aliases: []string{"private"},
-		Short:   "Export one of your encrypted conversations in plaintext",
+		Use:   "encrypted NAME FILE",
+		Short: "Export one of your encrypted conversations in plaintext",
 		Long: `Decrypt all messages that you can read in an end-to-end encrypted
 conversation, and write them to FILE as JSON Lines. Each message includes its
 author's signature. Anyone who obtains the file can read the messages.

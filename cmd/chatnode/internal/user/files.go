@@ -28,7 +28,7 @@ type sharedFile struct {
 	Path string `json:"path,omitempty"` // set after the file is downloaded
 }
 
-// fileLister holds the state of one chatnode files command.
+// fileLister holds the state of one chatnode conversation files command.
 type fileLister struct {
 	app    *app
 	cmd    *cobra.Command

@@ -51,7 +51,6 @@ providers, pass the provider's ID as the argument.`,
 			return cobra.ExactArgs(1)(cmd, args)
 		},
 	}
-	cli.AliasFlags(cmd.Flags(), map[string]string{"company": "sso"})
 	cmd.Flags().BoolVar(&useSSO, "sso", false, "sign in with single sign-on (OpenID Connect) instead of a password")
 	cmd.Flags().StringVar(&via, "via", "",
 		`how to sign in with --sso: "browser" opens a local browser, "device" prints a code to enter elsewhere (default: browser, if available)`)
@@ -164,7 +163,7 @@ func (a *app) begin(cmd *cobra.Command, base, path string, body map[string]strin
 	case s.Joined != "":
 		return a.Printf("signed in as %s at %s, and joined %s\n", s.User, base, s.Joined)
 	case body["join"] != "" && s.RecoveryCodes == nil: // after the setup of a factor, the response does not say whether the user has joined
-		fmt.Fprintln(a.Stderr, "chatnode: the account was created but has not joined the conversation: pass the link to chatnode accept")
+		fmt.Fprintln(a.Stderr, "chatnode: the account was created but has not joined the conversation: pass the link to chatnode conversation accept")
 	}
 	return a.Printf("signed in as %s at %s\n", s.User, base)
 }
@@ -249,7 +248,7 @@ func (a *app) logoutCommand() *cobra.Command {
 			return fmt.Errorf("sign-out failed, and the session is still active: %w", err)
 		}
 		if (&deviceDir{path: a.devicePath(base, s.User)}).isDevice() { // keep the keys, because this may be the user's only device
-			fmt.Fprintln(a.Stderr, "chatnode: your encryption keys remain on this machine; to delete them, sign in and run chatnode device forget")
+			fmt.Fprintln(a.Stderr, "chatnode: your encryption keys remain on this machine; to delete them, sign in and run chatnode account device forget")
 		}
 		return a.SaveSession(base, client.Grant{})
 	}

@@ -115,7 +115,7 @@ func (c *slashCommands) add(ctx context.Context, conv chat.ConvID, users []strin
 	if len(invited) == 0 {
 		return strings.Join(cli.UnknownUsers(ctx, c.c, users...), "\n"), err
 	}
-	return fmt.Sprintf("these users have no account yet and were only invited: %s; to let them join, send them a link from: chatnode invite %s",
+	return fmt.Sprintf("these users have no account yet and were only invited: %s; to let them join, send them a link from: chatnode conversation invite %s",
 		strings.Join(invited, ", "), conv), err
 }
 

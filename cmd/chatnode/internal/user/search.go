@@ -90,7 +90,7 @@ an operator as text, pass it with double quotes, as in '"in:ops"'.`,
 	}
 	cmd.SetFlagErrorFunc(func(_ *cobra.Command, err error) error {
 		if _, ok := errors.AsType[*pflag.NotExistError](err); ok {
-			return fmt.Errorf("%w (to exclude a word, put it after --, as in: chatnode search -- tea -green)", err)
+			return fmt.Errorf("%w (to exclude a word, put it after --, as in: chatnode conversation search -- tea -green)", err)
 		}
 		return err
 	})

@@ -1,7 +1,6 @@
 package user
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -37,25 +36,9 @@ func joinLines(lines []string) string {
 	return strings.Join(lines, "\n")
 }
 
-// slashAliases maps the names that earlier releases used for slash commands to the current names.
-var slashAliases = map[string]string{
-	"/answer":  "/thread-reply",
-	"/answers": "/replies",
-	"/keep":    "/save-message",
-	"/letin":   "/approve",
-	"/private": "/encryption",
-	"/save":    "/download",
-}
-
-// cutCommand splits a line into the current name of its slash command and the arguments.
-func cutCommand(line string) (name, rest string) {
-	name, rest, _ = strings.Cut(line, " ")
-	return cmp.Or(slashAliases[name], name), rest
-}
-
 // do runs a slash command and returns its output.
 func (c *slashCommands) do(ctx context.Context, conv chat.ConvID, line string) (string, error) {
-	name, rest := cutCommand(line)
+	name, rest, _ := strings.Cut(line, " ")
 	users := strings.Fields(rest)
 	switch name {
 	case "/help":

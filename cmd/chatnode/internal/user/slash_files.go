@@ -17,7 +17,7 @@ import (
 
 // movesFiles reports whether line is a slash command that transfers a file. Such commands run without a timeout.
 func movesFiles(line string) bool {
-	name, _ := cutCommand(line)
+	name, _, _ := strings.Cut(line, " ")
 	return name == "/attach" || name == "/download"
 }
 

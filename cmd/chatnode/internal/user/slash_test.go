@@ -22,15 +22,6 @@ func TestCutPath(t *testing.T) {
 	}
 }
 
-func TestReleasedSlashCommandsResolve(t *testing.T) {
-	for _, released := range []string{"/answer", "/answers", "/keep", "/letin", "/private", "/save"} {
-		name, rest := cutCommand(released + " #17 text")
-		if rest != "#17 text" || !strings.Contains(allSlashHelp(), "  "+name+" ") {
-			t.Errorf("%s resolves to %s with the arguments %q; want a command that /help lists", released, name, rest)
-		}
-	}
-}
-
 func TestSlashHelpFitsOnSmallScreen(t *testing.T) {
 	const columns, lines = 47, 20 // the message pane on an 80x24 terminal
 	topics := []string{""}

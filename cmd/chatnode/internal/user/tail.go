@@ -26,9 +26,8 @@ func (a *app) tailCommand() *cobra.Command {
 		follow, asJSON bool
 	)
 	cmd := &cobra.Command{
-		Use:     "tail CONVERSATION",
-		Aliases: []string{"history"},
-		Short:   "Print or follow the latest messages of a conversation",
+		Use:   "tail CONVERSATION",
+		Short: "Print or follow the latest messages of a conversation",
 		Example: `  chatnode tail tea -n 50
   chatnode tail tea --follow --json`,
 		Args: cobra.ExactArgs(1),

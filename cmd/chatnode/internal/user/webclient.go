@@ -29,9 +29,8 @@ import (
 func (a *app) webClientCommand() *cobra.Command {
 	var port uint16
 	cmd := &cobra.Command{
-		Use:     "web-client [ADDRESS]",
-		Aliases: []string{"page"},
-		Short:   "Serve the web client locally for a remote server",
+		Use:   "web-client [ADDRESS]",
+		Short: "Serve the web client locally for a remote server",
 		Long: `Serve the web client from this binary on 127.0.0.1, and forward only its API
 requests to the server at ADDRESS. Use this command if you do not trust the
 server's administrators, who could modify the hosted web client to eavesdrop on
@@ -72,7 +71,7 @@ func (a *app) serveWebClient(ctx context.Context, base string, port int) error {
 	host := net.JoinHostPort("127.0.0.1", strconv.Itoa(port))
 	l, err := new(net.ListenConfig).Listen(ctx, "tcp", host)
 	if err != nil {
-		return fmt.Errorf("%w; unless chatnode web-client is already running, choose another --port", err)
+		return fmt.Errorf("%w; unless chatnode workspace web-client is already running, choose another --port", err)
 	}
 	defer l.Close()
 	if err := a.claimPort(port, base); err != nil {

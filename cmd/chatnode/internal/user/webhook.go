@@ -14,9 +14,8 @@ const webhookPath = "/v1/devices/hook/push"
 func (a *app) webhookCommand() *cobra.Command {
 	var end, notices bool
 	cmd := &cobra.Command{
-		Use:     "webhook [URL]",
-		Aliases: []string{"hook"},
-		Short:   "Register, show or delete a webhook for your conversations",
+		Use:   "webhook [URL]",
+		Short: "Register, show or delete a webhook for your conversations",
 		Long: `Register a webhook that receives every entry of your conversations as an HTTP
 POST request to URL. The command prints the secret that signs these requests.
 See docs/guides/webhooks-and-bots.md for the payload and for how to verify the
@@ -54,7 +53,6 @@ Without URL, print the URL of the current webhook.`,
 		}
 		return a.Printf("%v\n", target["secret"])
 	}
-	cli.AliasFlags(cmd.Flags(), map[string]string{"end": "delete", "notices": "notifications"})
 	cmd.Flags().BoolVar(&end, "delete", false, "delete the webhook")
 	cmd.Flags().BoolVar(&notices, "notifications", false, "call the webhook only for messages that would notify you, instead of for every entry")
 	cli.ConnectionFlags(cmd.Flags())
