@@ -46,7 +46,7 @@ func TestConsoleShowsStoppedWebhook(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	call[string](ops, "says", ".card .cmd", "cluster-webhook resume archive --skip-event tea/1")
+	call[string](ops, "says", ".card .cmd", "cluster webhook resume archive --skip-event tea/1")
 	inspect(ops, "console with a failing event")
 
 	status.Store(http.StatusGone)

@@ -20,7 +20,7 @@ export function Remove({ status, call, node, onClose }) {
     <p>${t("consoleNodes.removeWarning", { node })}</p>
     <${Field} id="word" label=${t("console.typeToConfirm", { name: node })} dir="ltr" autocomplete="off" spellcheck="false" autofocus
       value=${typed} onInput=${(event) => setTyped(event.target.value)} />
-    <${Command}>remove ${node}</></>`;
+    <${Command}>nodes remove ${node}</></>`;
 }
 
 export function Transfer({ call, group: { group, leader, replicas }, onClose }) {
@@ -36,14 +36,14 @@ export function Transfer({ call, group: { group, leader, replicas }, onClose }) 
     <div class="field"><label for="to">${t("consoleGroups.newLeader")}</label>
       <select class="input" id="to" value=${to} onChange=${(event) => setTo(event.target.value)}>
         ${able.map((r) => html`<option>${r.node}</option>`)}</select></div>
-    <${Command}>transfer ${group} ${to}</></>`;
+    <${Command}>groups transfer-leadership ${group} ${to}</></>`;
 }
 
 export const Drain = ({ call, node, off, onClose }) =>
   html`<${FormDialog} title=${off ? t("consoleNodes.undrainTitle", { node }) : t("consoleNodes.drainTitle", { node })}
     button=${off ? t("consoleNodes.undrain") : t("consoleNodes.drain")} onClose=${onClose} run=${() => call("POST", "drain", { node, off })}>
     <p>${off ? t("consoleNodes.undrainEffect") : t("consoleNodes.drainEffect")}</p>
-    <${Command}>drain ${node}${off && " --off"}</></>`;
+    <${Command}>nodes drain ${node}${off && " --off"}</></>`;
 
 export const Upgrade = ({ status, call, level, onClose }) =>
   html`<${FormDialog} title=${t("consoleHealth.finalizeTitle")} button=${t("consoleHealth.finalize")} onClose=${onClose}

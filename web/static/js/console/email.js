@@ -32,7 +32,7 @@ function TestForm({ call }) {
   return html`<form class="card one test-email" onSubmit=${submit}><h2>${t("consoleEmail.test")}</h2>
     <${Field} id="to" label=${t("consoleEmail.to")} type="email" dir="ltr" autocomplete="email" required />
     <p><button class="btn main" disabled=${busy}>${t("consoleEmail.send")}</button></p>
-    ${outcome}<${Command}>test-email ADDRESS</></form>`;
+    ${outcome}<${Command}>cluster test-email ADDRESS</></form>`;
 }
 
 /** @param {{cluster: import("./cluster.js").Cluster}} props */

@@ -42,13 +42,13 @@ function Add({ call, onDone, onClose }) {
     <${Field} id="name" label=${t("common.name")} dir="auto" autocomplete="off" autocapitalize="none" spellcheck="false"
       value=${name} onInput=${({ target }) => setTyped(target.value)} />
     <${Checkbox} label=${t("consoleEmoji.replace")} checked=${replace} onToggle=${setReplace} />
-    <${Command}>emoji add FILE</></>`;
+    <${Command}>workspace emoji add FILE</></>`;
 }
 
 const Remove = ({ call, name, onDone, onClose }) =>
   html`<${FormDialog} title=${t("consoleEmoji.removeTitle", { name: `:${name}:` })} button=${t("common.remove")} danger onClose=${onClose}
     run=${() => call("POST", "emoji/remove", { name }).then(onDone)}>
-    <p>${t("consoleEmoji.removeEffect")}</p><${Command}>emoji remove ${name}</></>`;
+    <p>${t("consoleEmoji.removeEffect")}</p><${Command}>workspace emoji remove ${name}</></>`;
 
 /** @param {{cluster: import("./cluster.js").Cluster, ask: (dialog: Function, props?: object) => void}} props */
 export function Emoji({ cluster: { access }, ask }) {

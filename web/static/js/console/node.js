@@ -17,7 +17,7 @@ function adviceIfLost({ node, state }, { status, access }, ask) {
   const first = replaceable(node, status)
     ? html`<p>${t("consoleNodes.removeAdvice")}</p>`
     : html`<p>${t("consoleNodes.replaceAdvice", { node })}</p>${command("nodes add … --host …")}`;
-  return [first, command(`remove ${node}`), access.may("operate") && action(t("console.removeAction"), () => ask(Remove, { node }))];
+  return [first, command(`nodes remove ${node}`), access.may("operate") && action(t("console.removeAction"), () => ask(Remove, { node }))];
 }
 
 function Trouble({ node: n, cluster, ask }) {

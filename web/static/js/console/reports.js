@@ -103,5 +103,5 @@ function TakeAction({ report: { id, conv, sender }, call, onDone, onClose }) {
     disabled=${!chosen.length} run=${run} onClose=${onClose}>
     <fieldset class="choice"><legend class="sr">${t("console.actions")}</legend>${offered.map(option)}</fieldset>
     <p class="soft">${t("consoleReports.deleteWarning")}</p>
-    <${Command}>reports resolve ${id} ${chosen.map((name) => `--${name.replace("_", "-")}`).join(" ")}</></>`;
+    <${Command}>workspace reports resolve ${id} ${chosen.map((name) => `--${name.replace("_", "-")}`).join(" ")}</></>`;
 }

@@ -58,11 +58,11 @@ function MapGroup({ call, group, onDone, onClose }) {
     run=${() => call("POST", "scim/map", { group: group.id, conv: conv.trim() }).then(onDone)}>
     <${ChannelField} call=${call} label=${t("consoleChannels.channel")} autofocus value=${conv} onType=${setConv} />
     <p>${t("consoleScim.mapEffect")}</p>
-    <${Command}>scim map ${group.id} ${conv.trim() || "CHANNEL"}</></>`;
+    <${Command}>workspace scim map ${group.id} ${conv.trim() || "CHANNEL"}</></>`;
 }
 
 const Unmap = ({ call, group, conv, onDone, onClose }) =>
   html`<${FormDialog} title=${t("consoleScim.unmapTitle", { group: group.name, channel: conv })} button=${t("consoleScim.unmap")} danger onClose=${onClose}
     run=${() => call("POST", "scim/unmap", { group: group.id, conv }).then(onDone)}>
     <p>${t("consoleScim.unmapEffect")}</p>
-    <${Command}>scim unmap ${group.id} ${conv}</></>`;
+    <${Command}>workspace scim unmap ${group.id} ${conv}</></>`;

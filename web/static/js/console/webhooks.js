@@ -27,7 +27,7 @@ const states = {
 export function Webhooks({ webhooks }) {
   const lag = ({ backlog }) => (backlog ? styled(backlog.lag_ms >= lagWarning && "warnt", short(backlog.lag_ms / 1000)) : "–");
   const skip = (name, event) => {
-    const command = commandLine(`cluster-webhook resume ${name} --skip-event ${shellQuote(event)}`);
+    const command = commandLine(`cluster webhook resume ${name} --skip-event ${shellQuote(event)}`);
     return html`<p class="cmd soft">${rich("consoleWebhooks.skipEvent", { command })}</p>`;
   };
   const failure = ({ name, failures }) => {
@@ -40,7 +40,7 @@ export function Webhooks({ webhooks }) {
     [t("consoleWebhooks.lag"), lag, "r"],
     [t("consoleWebhooks.backlog"), (w) => (w.backlog ? count(w.backlog.entries) : "–"), "r lo"],
     [t("consoleWebhooks.stoppedLanes"), (w) => t("console.partOfTotal", { part: w.failures.filter((f) => f.stopped).length, total: w.lanes }), "r lo"],
-  ])}${webhooks.flatMap(failure)}<${Command}>cluster-webhook list</></>`;
+  ])}${webhooks.flatMap(failure)}<${Command}>cluster webhook list</></>`;
 }
 
 /**

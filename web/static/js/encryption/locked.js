@@ -54,7 +54,7 @@ function ByDevice({ model, sealed, onBack }) {
       ? html`<p>${t("encryption.typeCode")}</p><${Code} groups=${[code.slice(0, 3), code.slice(3)]} large />`
       : html`<p>${rich("encryption.linkSteps", { b: (text) => html`<b>${text}</b>` })}</p>`}</div>
     ${!code && html`<${QRCode} text="${location.origin}/#settings/letin" label=${t("encryption.qrCode")} />
-      <p class="small">${rich("encryption.linkAlternatives", { command: html`<code dir="ltr">chatnode device approve</code>` })}</p>`}${back}`;
+      <p class="small">${rich("encryption.linkAlternatives", { command: html`<code dir="ltr">chatnode account device approve</code>` })}</p>`}${back}`;
 }
 
 /** @param {Way} props */
