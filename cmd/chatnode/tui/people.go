@@ -38,7 +38,7 @@ func (m *model) watchPeople(ctx context.Context, conv chat.ConvID) {
 	}
 	for p, err := range m.o.Client.WatchPresence(ctx, conv, users...) {
 		if err != nil {
-			return // older nodes do not support presence
+			return // presence is optional
 		}
 		m.tell(peopleMsg{conv, p})
 	}

@@ -106,7 +106,7 @@ func (a *app) addNode(ctx context.Context, c *adminclient.Client, n *newNode, tt
 	return a.Printf("%s\n", join)
 }
 
-// fetchSettings returns the settings of the connected node. It uses the debug bundle, which earlier releases provide too.
+// fetchSettings returns the settings of the connected node. It uses the debug bundle.
 func fetchSettings(ctx context.Context, c *adminclient.Client) (settings, error) {
 	var answer admin.DebugAnswer
 	if err := c.Get(ctx, admin.DebugPath+"?part=settings.json", &answer); err != nil {

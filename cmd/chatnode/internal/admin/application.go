@@ -54,9 +54,6 @@ who was deleted earlier.`,
 		if got.New {
 			fmt.Fprintf(a.Stderr, "chatnode: %s had no account, and that ID is now blocked; if you meant another user, see chatnode user list\n", req.User)
 		}
-		if req.Erase && got.Erasure == "" {
-			return fmt.Errorf("%s was deleted, but their messages remain because the node runs an older version: upgrade the cluster, then try again", req.User)
-		}
 		return nil
 	})
 }

@@ -51,8 +51,8 @@ earlier one, and all backups in DEST share one copy of each uploaded file.
 
 With the layout "tables", full backups also share the storage engine's table
 files: each backup stores only those that have changed, and resumes after an
-interruption. A new directory or S3 destination gets this layout from feature
-level 8. With "rows", each full backup has its own copy of all messages.
+interruption. A new directory or S3 destination gets this layout. With "rows",
+each full backup has its own copy of all messages.
 
 Each full backup first verifies a part of the earlier backups, so that all of
 them are read once per --verify-every. It stores damaged objects again if the

@@ -60,8 +60,7 @@ func groupsVerbs() []groupsVerb {
 background until load and data are balanced. Writes to a slot are briefly
 delayed while it switches groups, but do not fail.
 
-Raft groups cannot be removed. A cluster can have at most 1,024, or 256 below
-feature level 6.`,
+Raft groups cannot be removed. A cluster can have at most 1,024.`,
 		number: func(req *admin.GroupsRequest, n int) { req.Count = n },
 		done: func(_ admin.GroupsRequest, r admin.GroupsAnswer) string {
 			return fmt.Sprintf("the cluster now has %d Raft groups; slots are moving to the new ones", r.Groups)

@@ -21,7 +21,6 @@ import (
 	"github.com/chatnode/chatnode/internal/backoff"
 	"github.com/chatnode/chatnode/internal/humanize"
 	"github.com/chatnode/chatnode/internal/mono"
-	"github.com/chatnode/chatnode/node/admin"
 	"github.com/chatnode/chatnode/wire/imports"
 )
 
@@ -99,9 +98,9 @@ type passwordLink struct {
 
 // unclaimedAccounts returns the accounts that can get a link, sorted by name.
 func unclaimedAccounts(ctx context.Context, c *adminclient.Client, names []string, from chat.UserID) (links []passwordLink, err error) {
-	all, ok, err := importer.ListAccounts(ctx, c)
-	if !ok {
-		return nil, cmp.Or(err, errors.New("the cluster cannot list imported accounts: upgrade it, or run chatnode user reset NAME --link"))
+	all, err := importer.ListAccounts(ctx, c)
+	if err != nil {
+		return nil, err
 	}
 	for _, k := range all.Users {
 		if k.Claimable && (len(names) == 0 || slices.Contains(names, string(k.User))) {
@@ -164,10 +163,7 @@ func isBrieflyLimited(err error) bool {
 func (l *passwordLink) renew(ctx context.Context, c *adminclient.Client, req imports.LinkRequest) error {
 	req.User = l.user
 	err := c.Post(ctx, imports.LinkPath, req, &l.Link)
-	switch code := chat.CodeOf(err); {
-	case code == chat.NotFound && !req.Email: // the node runs release 0.4.0
-		err = c.Post(ctx, adminclient.UsersPath+"/reset", admin.UserRequest{User: l.user, Ticket: true}, &l.Link)
-	case code == chat.RateLimited && req.Email && !isBrieflyLimited(err):
+	if chat.CodeOf(err) == chat.RateLimited && req.Email && !isBrieflyLimited(err) {
 		l.NotEmailed, err = humanize.Of(err), nil
 	}
 	l.done = err == nil

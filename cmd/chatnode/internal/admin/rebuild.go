@@ -88,7 +88,7 @@ func (a *app) writeNextSteps(r *rebuild.Report, start string) error {
 	}
 	return a.Printf(`all users must sign in again, and bots need new API keys
 authenticator apps and webhooks need the auth secret of the backup's time; chatnode status names those that the new cluster cannot use
-incoming webhooks are stopped; from feature level 8, an admin of the conversation can resume each at its old URL by taking it over
+incoming webhooks are stopped; an admin of the conversation can resume each at its old URL by taking it over
 %s
 email, push notifications and outgoing webhooks are paused; unless this is a restore test, start every node and front-end with --push-resume %s
 `, start, r.Cluster)

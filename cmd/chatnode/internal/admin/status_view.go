@@ -13,8 +13,7 @@ import (
 	"github.com/chatnode/chatnode/node/admin"
 )
 
-// The largest cluster whose status is printed in full. Scripts may parse the tables, so this includes all the nodes and Raft groups that
-// feature level 5 allows.
+// The largest cluster whose status is printed in full. Scripts may parse the tables, so these limits must not shrink.
 const (
 	fullNodesMax     = 128
 	fullFrontendsMax = 128

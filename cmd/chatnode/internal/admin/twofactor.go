@@ -48,7 +48,7 @@ To see who has a second factor, run "chatnode user list --two-factor".`,
 			}
 			return a.Printf("users who would be signed out: %d\n", preview.SignedOut)
 		default:
-			_ = c.Get(ctx, previewPath, &preview) // an older cluster cannot count, but can still change the policy
+			_ = c.Get(ctx, previewPath, &preview) // the count is only a courtesy
 			err = adminclient.Command(ctx, c, path, policy)
 		}
 		if err != nil {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
-	"errors"
 	"fmt"
 	"net/url"
 	"slices"
@@ -114,9 +113,6 @@ func (a *app) credentialCommand(cmd *cobra.Command, path string, req *admin.User
 		}
 		if req.Adopt {
 			return nil
-		}
-		if req.Guest != nil && !got.Guest {
-			return fmt.Errorf("the node runs an older version that has no guests, and %s is now a member: disable the account, and upgrade the cluster", got.User)
 		}
 		if got.Admin && path == adminclient.UsersPath {
 			fmt.Fprintf(a.Stderr, "%s is an administrator\n", got.User)
@@ -266,9 +262,6 @@ func (s userSearch) run(ctx context.Context, c *adminclient.Client) (all admin.U
 		if err := c.Get(ctx, adminclient.UsersPath+"?"+query.Encode(), &page); err != nil {
 			return all, err
 		}
-		if page.Total == nil {
-			return all, errors.New("the node runs an older version that cannot search users: upgrade the cluster first")
-		}
 		all.Users, all.Total = append(all.Users, page.Users...), page.Total
 		if s.limit > 0 && uint(len(all.Users)) >= s.limit {
 			all.Users = all.Users[:s.limit]
@@ -326,9 +319,6 @@ func (a *app) userInviteCommand() *cobra.Command {
 		if err != nil {
 			return err
 		}
-		if made.Guest != *guest {
-			return errors.New("the node runs an older version that has no guests: upgrade the cluster first")
-		}
 		return a.PrintLink(c.Base, cli.LinkInvite, made.Invitation)
 	})
 }
@@ -374,11 +364,7 @@ func (a *app) userAdminCommand() *cobra.Command {
 	return a.WithClient(cmd, func(ctx context.Context, c *adminclient.Client, args []string) error {
 		var got admin.UserAnswer
 		req := admin.UserRequest{User: chat.UserID(args[0]), Admin: new(!off && roles == 0), Roles: roles.Names()}
-		err := c.Post(ctx, adminclient.UsersPath+"/admin", req, &got)
-		if err == nil && roles != 0 && len(got.Roles) == 0 {
-			return fmt.Errorf("the node runs an older version that does not support roles, and %s now has no administrator rights: upgrade the cluster first", args[0])
-		}
-		return err
+		return c.Post(ctx, adminclient.UsersPath+"/admin", req, &got)
 	})
 }
 

@@ -10,7 +10,6 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/source"
 	"github.com/chatnode/chatnode/fsm/user"
-	"github.com/chatnode/chatnode/node/admin"
 	"github.com/chatnode/chatnode/wire/imports"
 )
 
@@ -27,52 +26,37 @@ type naming struct {
 	fresh   bool // the account does not exist yet
 	attempt int
 
-	presumedGuest bool // see [run.presumeGuests]
+	presumedGuest bool // see [presumeGuests]
 
 	known     *imports.KnownAccount // the account that an earlier import used for this person
 	successor bool                  // that import knew the person by another origin
 	former    chat.UserID           // the person's deleted account, if no import has recorded that
 }
 
+// isGuest reports whether the account is to be a guest.
+func (n *naming) isGuest() bool { return n.Guest && !n.Bot }
+
 // roster is the users of an export, and what the server knows about them.
 type roster struct {
 	imports.AccountsPage
 	users  []*naming
-	listed bool // the server can list imported accounts, which release 0.4.0 cannot
 	repeat bool // an earlier import had some of these people
 	unrecorded
 }
 
-// admitGuests keeps the export's guests enabled if the server can limit their access. A dry run without a server assumes that it can.
-func (r *run) admitGuests(_ context.Context, all *roster) error {
-	for _, n := range all.users {
-		n.AsGuest = n.Guest && !n.Bot && (all.Guests || r.Client == nil)
-	}
-	return nil
-}
-
 // presumeGuests decides about the users whom the export describes as neither members nor guests. A guest stays one. An account that has
 // had no access becomes one, so that enabling it does not open all public channels to an outsider.
-func (r *run) presumeGuests(ctx context.Context, all *roster) (err error) {
-	var stored map[string][]admin.UserAnswer
-	if all.Guests && len(all.Users) > 0 && all.Users[0].Guest == nil { // release 0.6.0
-		if stored, err = r.listSpellings(ctx); err != nil {
-			return err
-		}
-	}
-	supported := all.Guests || r.Client == nil
+func presumeGuests(_ context.Context, all *roster) error {
 	for _, n := range all.users {
 		switch k := n.known; {
-		case n.Guest, n.Bot, n.Member && !n.Outsider, !supported && n.Disabled():
+		case n.Guest, n.Bot, n.Member && !n.Outsider:
 			continue
 		case k == nil:
 			n.Guest = n.fresh && (n.Disabled() || n.Foreign)
-		case k.Guest == nil:
-			n.Guest = slices.ContainsFunc(stored[strings.ToLower(string(k.User))], func(a admin.UserAnswer) bool { return a.User == k.User && a.Guest })
 		default:
-			n.Guest = *k.Guest || k.Dormant
+			n.Guest = k.Guest != nil && *k.Guest || k.Dormant
 		}
-		n.presumedGuest, n.AsGuest = n.Guest, n.Guest && supported
+		n.presumedGuest = n.Guest
 	}
 	return nil
 }
@@ -82,15 +66,15 @@ func (r *run) presumeGuests(ctx context.Context, all *roster) (err error) {
 func (r *run) chooseAccounts(ctx context.Context) (*roster, error) {
 	all := new(roster)
 	markSharedAddresses(r.export.Users)
-	for _, disabled := range []bool{false, true} { // people have the first choice
+	for _, full := range []bool{true, false} { // full members have the first choice
 		for _, u := range r.export.Users {
-			if u.Disabled() == disabled {
+			if u.HasFullAccess() == full {
 				all.users = append(all.users, &naming{User: u, mapped: u.Account != ""})
 			}
 		}
 	}
 	for _, step := range []func(context.Context, *roster) error{
-		r.recognize, r.admitGuests, checkSharedAddresses, r.mapToSSO, r.readUnrecorded, r.nameAccounts, r.presumeGuests, r.checkSpellings, r.checkNewcomers,
+		r.recognize, checkSharedAddresses, r.mapToSSO, r.readUnrecorded, r.nameAccounts, presumeGuests, r.checkSpellings,
 	} {
 		if err := step(ctx, all); err != nil {
 			return nil, err
@@ -112,10 +96,7 @@ func (r *run) nameAccounts(ctx context.Context, all *roster) error {
 		proposeNames(open, used)
 		names := make([]imports.Account, len(open))
 		for i, n := range open {
-			names[i] = imports.Account{User: n.Account, Origin: hashOf(n.Origin)}
-			if all.listed {
-				names[i].Email = prefix(n.address(), 2*user.HandleBytesMax)
-			}
+			names[i] = imports.Account{User: n.Account, Origin: hashOf(n.Origin), Email: prefix(n.address(), 2*user.HandleBytesMax)}
 		}
 		states, err := r.postAccounts(ctx, names, true)
 		if err != nil {
@@ -204,8 +185,6 @@ func (r *run) postAccounts(ctx context.Context, list []imports.Account, onlyChec
 		var got imports.AccountsResponse
 		err := retry(ctx, func() error { return r.Client.Post(ctx, imports.AccountsPath, req, &got) })
 		switch {
-		case chat.CodeOf(err) == chat.NotFound:
-			return nil, fmt.Errorf("the node at %s runs a version that cannot import history: upgrade the cluster first", r.Client.Base)
 		case err != nil:
 			return nil, err
 		case len(got.Users) != len(some):

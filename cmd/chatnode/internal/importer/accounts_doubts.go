@@ -79,8 +79,6 @@ func (all *roster) checkHeldAddresses(users []*naming, states []imports.AccountS
 			lines = append(lines, mapLine(n, s.EmailOwner))
 		case s.EmailOwner != "": // anyone can enter any address
 			lines = append(lines, fmt.Sprintf("# %s has not verified %s: check who that is before you write a line", s.EmailOwner, n.address()))
-		case s.Changes.Email == imports.InUse: // release 0.5.0 does not name the account
-			lines = append(lines, fmt.Sprintf("# find the account that has %s in the admin console, and write a line", n.address()))
 		}
 	}
 	return doubt(heldFormat, lines)

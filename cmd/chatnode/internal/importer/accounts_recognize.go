@@ -1,7 +1,6 @@
 package importer
 
 import (
-	"cmp"
 	"context"
 	"net/url"
 	"slices"
@@ -15,19 +14,16 @@ import (
 
 // This file finds the accounts that earlier imports used for the users of an export.
 
-// ListAccounts returns all accounts that imports have created or used. A node of release 0.4.0 cannot list them, so ok is false.
-func ListAccounts(ctx context.Context, c *adminclient.Client) (all imports.AccountsPage, ok bool, err error) {
+// ListAccounts returns all accounts that imports have created or used.
+func ListAccounts(ctx context.Context, c *adminclient.Client) (all imports.AccountsPage, _ error) {
 	for {
 		var page imports.AccountsPage
 		err := retry(ctx, func() error {
 			return c.Get(ctx, imports.AccountsPath+"?after="+url.QueryEscape(string(all.Next)), &page)
 		})
-		if code := chat.CodeOf(err); all.Next == "" && (code == chat.NotFound || code == chat.Invalid) {
-			return all, false, nil
-		}
 		page.Users = append(all.Users, page.Users...)
 		if all = page; err != nil || all.Next == "" {
-			return all, err == nil, err
+			return all, err
 		}
 	}
 }
@@ -101,7 +97,7 @@ func (r *run) recognize(ctx context.Context, all *roster) (err error) {
 	if r.Client == nil {
 		return nil
 	}
-	if all.AccountsPage, all.listed, err = ListAccounts(ctx, r.Client); err != nil {
+	if all.AccountsPage, err = ListAccounts(ctx, r.Client); err != nil {
 		return err
 	}
 	index := accountIndex{}
@@ -113,9 +109,6 @@ func (r *run) recognize(ctx context.Context, all *roster) (err error) {
 	}
 	var remapped []string
 	for _, n := range all.users {
-		if !all.listed {
-			n.Username = cmp.Or(n.Username, unnamedBot(n.User))
-		}
 		found := index.find(hashOf(n.Origin))
 		if len(found) == 0 {
 			found = index.find(n.successorAlias())

@@ -19,7 +19,7 @@ var (
 	keptAccount   = source.Changed("users", "--sso-prefix would give them other IDs now; their history stays with the accounts of the earlier import")
 	inferredSSO   = source.Changed("users", "new; given SSO accounts like the users of the earlier import")
 	lowercasedSSO = source.Changed("users", "their SSO IDs are in lowercase, unlike their addresses; other spellings can sign in only with user_claim: email")
-	uncheckedSSO  = source.Changed("users", "--sso-prefix was not checked, which requires a node that is newer than release 0.4.0")
+	uncheckedSSO  = source.Changed("users", "--sso-prefix was not checked, which requires a connection to the cluster")
 )
 
 const unclearSSOFormat = `nothing was imported, because these users have several SSO accounts, or are deactivated while someone uses their address.
@@ -72,7 +72,7 @@ func (r *run) mapToSSO(ctx context.Context, all *roster) error {
 			n.Account, n.mapped, n.bySSO = id, true, true
 			count(r.SSOPrefix == "", inferredSSO)
 			count(len(found) == 0 && n.Email != strings.ToLower(n.Email), lowercasedSSO)
-			count(!all.listed, uncheckedSSO)
+			count(r.Client == nil, uncheckedSSO)
 		}
 	}
 	return doubt(unclearSSOFormat, doubts)
@@ -102,7 +102,7 @@ func (all *roster) earlierSSOPrefix() string {
 // checkIssuer returns the issuer's users that no import has created, by lowercase address.
 func (r *run) checkIssuer(ctx context.Context, all *roster, issuerPrefix string) (map[string][]admin.UserAnswer, error) {
 	existing := map[string][]admin.UserAnswer{}
-	if !all.listed {
+	if r.Client == nil {
 		return existing, nil
 	}
 	var prefixes []string

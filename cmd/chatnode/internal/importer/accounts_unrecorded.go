@@ -8,10 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/source"
 	"github.com/chatnode/chatnode/wire/imports"
 )
 
@@ -27,7 +24,7 @@ func (r *run) readUnrecorded(ctx context.Context, all *roster) error {
 	untracked := func(n *naming) bool {
 		return n.known != nil && n.known.Origin == hashOf(n.Origin) && !n.known.Tracked && !n.Unlisted
 	}
-	if !all.Updates || all.repeat && !slices.ContainsFunc(all.users, untracked) {
+	if all.repeat && !slices.ContainsFunc(all.users, untracked) {
 		return nil
 	}
 	ours := map[string]bool{}
@@ -71,40 +68,6 @@ func (r *run) readEnds(ctx context.Context, id chat.ConvID, found *unrecorded) e
 		}
 		after = max(page.Next, page.Head-min(page.Head, tailEntries))
 	}
-}
-
-const newcomerFormat = `nothing was imported, because %s would get a new account, but is a member of %s, which an earlier import has created.
-Use the same export, --users and --sso-prefix as then. For a later export, run chatnode upgrade --finalize, and repeat the import`
-
-// checkNewcomers stands in for [roster.checkUnrecorded] at feature level 4. That level can neither show who the members of an imported
-// conversation are, nor add any.
-func (r *run) checkNewcomers(ctx context.Context, all *roster) error {
-	if r.Client == nil || all.Updates {
-		return nil
-	}
-	fresh := map[*source.User]bool{}
-	for _, n := range all.users {
-		fresh[n.User] = n.fresh
-	}
-	probes, ctx := errgroup.WithContext(ctx)
-	probes.SetLimit(workersMax)
-	for _, c := range r.export.Conversations {
-		at := slices.IndexFunc(c.Members, func(u *source.User) bool { return fresh[u] })
-		for attempt := 0; attempt < 2 && at >= 0 && c.Kind != chat.Direct; attempt++ {
-			probes.Go(func() error {
-				var state imports.State
-				id, _ := conversationID(c, r.Prefix, attempt)
-				switch err := retry(ctx, func() error { return r.Client.Post(ctx, imports.BatchPath(id), imports.Batch{Source: "probe"}, &state) }); {
-				case strings.HasPrefix(state.Source, r.originOf(c)):
-					return fmt.Errorf(newcomerFormat, label(c.Members[at]), id)
-				case chat.CodeOf(err) != chat.Exists:
-					return err
-				}
-				return nil
-			})
-		}
-	}
-	return probes.Wait()
 }
 
 const unrecordedFormat = `nothing was imported, because an earlier import used accounts that match no user of this export: %.500s.

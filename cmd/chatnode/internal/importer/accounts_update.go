@@ -17,7 +17,6 @@ var (
 	renamedUser  = source.Changed("users", "the name is in use; given a number")
 	limitedUser  = source.Changed("users", "guests; they can use only their own conversations")
 	unclearUser  = source.Changed("users", "not known to be full members; they are guests until you run chatnode user guest NAME --off")
-	guestUser    = source.Changed("users", "guests; their accounts are disabled, because guests require feature level 6")
 	tokenOnly    = source.Changed("users", "mapped to new IDs that are not valid usernames; they cannot sign in with a password")
 	inactiveUser = source.Changed("users", "bots, deactivated or unknown users; their accounts are disabled")
 	outsideUser  = source.Changed("users", "not in the invite-only team; their accounts are disabled")
@@ -26,7 +25,6 @@ var (
 	nowDisabled  = source.Changed("users", "without full access in this export; their accounts are now disabled")
 	nowEnabled   = source.Changed("users", "active in this export; their accounts are now enabled")
 	olderUser    = source.Changed("users", "a newer export has been imported; their accounts are unchanged")
-	notRecorded  = source.Changed("users", "mapped to existing accounts; pass the same options again until an import at feature level 5 records that")
 )
 
 var nameOutcomes = map[imports.Outcome]source.Reason{
@@ -35,13 +33,12 @@ var nameOutcomes = map[imports.Outcome]source.Reason{
 }
 
 var emailOutcomes = map[imports.Outcome]source.Reason{
-	imports.Updated:     source.Changed("email addresses", "updated from the export"),
-	imports.Unverified:  source.Changed("email addresses", "imported for signing in; they get no email until their users verify them"),
-	imports.Kept:        source.Omitted("email addresses", "changed in chatnode since the last import"),
-	imports.InUse:       source.Omitted("email addresses", "another account has the address, or this one has too many"),
-	imports.Malformed:   source.Omitted("email addresses", "not valid, or longer than 100 bytes"),
-	imports.Protected:   source.Omitted("email addresses", "the account has an administrative role"),
-	imports.Unsupported: source.Omitted("email addresses", "they require feature level 5; finalize the upgrade and import again"),
+	imports.Updated:    source.Changed("email addresses", "updated from the export"),
+	imports.Unverified: source.Changed("email addresses", "imported for signing in; they get no email until their users verify them"),
+	imports.Kept:       source.Omitted("email addresses", "changed in chatnode since the last import"),
+	imports.InUse:      source.Omitted("email addresses", "another account has the address, or this one has too many"),
+	imports.Malformed:  source.Omitted("email addresses", "not valid, or longer than 100 bytes"),
+	imports.Protected:  source.Omitted("email addresses", "the account has an administrative role"),
 }
 
 // createAccounts creates or updates the accounts, and adds all users to the report.
@@ -58,9 +55,6 @@ func (r *run) createAccounts(ctx context.Context, all *roster) error {
 	for i, n := range owners {
 		if isExisting(list[i]) && !n.mapped && n.known == nil {
 			return fmt.Errorf("someone registered the name %s during the import: run the command again", n.Account)
-		}
-		if isExisting(list[i]) && !all.Updates {
-			r.tally.Add(notRecorded, 1, string(n.Account))
 		}
 		states[n.Account] = list[i]
 	}
@@ -93,7 +87,7 @@ func (all *roster) owners() []*naming {
 
 // recordAliases stores the identifiers that the server lacks, either of the accounts in [unrecorded] or of the others.
 func (r *run) recordAliases(ctx context.Context, all *roster, unrecorded bool) error {
-	if r.DryRun || !all.Updates {
+	if r.DryRun {
 		return nil
 	}
 	var list []imports.Account
@@ -103,7 +97,7 @@ func (r *run) recordAliases(ctx context.Context, all *roster, unrecorded bool) e
 			continue
 		}
 		for _, alias := range n.aliases() {
-			list = append(list, imports.Account{User: account, Origin: alias, Alias: true, SlackID: n.slackID(), Guest: n.AsGuest && !n.presumedGuest})
+			list = append(list, imports.Account{User: account, Origin: alias, Alias: true, SlackID: n.slackID(), Guest: n.isGuest() && !n.presumedGuest})
 		}
 	}
 	_, err := r.postAccounts(ctx, list, false)
@@ -116,10 +110,7 @@ func (r *run) describeAccount(all *roster, n *naming) imports.Account {
 	if n.successor {
 		a.Origin = cmp.Or(n.known.Origin, a.Origin)
 	}
-	if !all.Updates {
-		return a
-	}
-	a.SlackID, a.Guest = n.slackID(), n.AsGuest
+	a.SlackID, a.Guest = n.slackID(), n.isGuest()
 	if n.unlisted() { // an export that only mentions a user changes nothing
 		a.Alias, a.Disabled = n.known != nil, n.known == nil
 		if a.Alias && a.Guest && n.known.Dormant { // an earlier run may have stopped before it made them a guest
@@ -149,10 +140,8 @@ func (r *run) updateAccounts(ctx context.Context, all *roster, owners []*naming)
 		case address == "" || !user.ValidName(n.Account):
 		case holder[address] != n:
 			r.tally.Add(emailOutcomes[imports.InUse], 1, string(n.Account))
-		case all.Updates:
+		default:
 			list[i].Email = prefix(address, 2*user.HandleBytesMax)
-		case r.Client != nil:
-			r.tally.Add(emailOutcomes[imports.Unsupported], 1, string(n.Account))
 		}
 	}
 	states, err := r.postAccounts(ctx, list, r.DryRun)
@@ -194,20 +183,18 @@ func (r *run) reportUser(n *naming, state imports.AccountState) {
 	switch {
 	case slices.Contains([]imports.Outcome{changes.Name, changes.Email, changes.Disabled}, imports.Outdated):
 		count(olderUser)
-	case n.AsGuest && !n.presumedGuest && !disabled && !n.Disabled() && (!existing || changes.Disabled == imports.Updated):
+	case n.isGuest() && !n.presumedGuest && !disabled && !n.Disabled() && (!existing || changes.Disabled == imports.Updated):
 		count(limitedUser)
 	case changes.Disabled == imports.Updated && disabled:
 		count(nowDisabled)
 	case changes.Disabled == imports.Updated:
 		count(nowEnabled)
-	case !disabled && !state.Guest && (n.AsGuest || n.Disabled() && (!existing || n.Guest || n.Outsider)):
+	case !disabled && !state.Guest && (n.isGuest() || n.Disabled() && (!existing || n.Guest || n.Outsider)):
 		count(stillEnabled)
 	case disabled && !n.Disabled():
 		count(keptDisabled)
 	case n.Outsider:
 		count(outsideUser)
-	case !existing && n.Guest && !n.Inactive:
-		count(guestUser)
 	case !existing && n.Disabled():
 		count(inactiveUser)
 	case !existing && !user.ValidName(n.Account) && !strings.Contains(string(n.Account), ":"): // such as "Ann"; a colon indicates SSO

@@ -5,7 +5,6 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/source"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/service/account/accounttest"
@@ -22,17 +21,15 @@ func TestArchivedChannelResumes(t *testing.T) {
 		}
 		return all, nil
 	}
-	for level, post := range map[fsm.Level]chat.Permission{fsm.Level4: chat.PermitMembers, fsm.Level5: ""} {
-		store := accounttest.NewAt(t, level)
-		_, omitted := importInto(t, store, c, func(c *conv.Import) bool { return !c.Last })
-		if (len(omitted) > 0) != (level == fsm.Level4) {
-			t.Errorf("level %d omits %v", level, omitted)
-		}
-		store.Finalize(t)
+	interrupted := accounttest.New(t)
+	if _, omitted := importInto(t, interrupted, c, func(c *conv.Import) bool { return !c.Last }); len(omitted) > 0 {
+		t.Errorf("omitted %v", omitted)
+	}
+	for store, post := range map[*accounttest.Store]chat.Permission{importedAtLevel4(t, "archived"): chat.PermitMembers, interrupted: ""} {
 		got, _ := importInto(t, store, c, everyBatch)
 		info, err := router.Ask(t.Context(), store, reads.InfoQuery{Conv: "all", User: reads.App})
 		if err != nil || got.Error != "" || info.MsgNo != imports.EntriesMax || !info.Archived || info.Permissions.Post != post {
-			t.Errorf("begun at level %d: %+v, %+v, %v", level, got, info, err)
+			t.Errorf("want the permission %q: %+v, %+v, %v", post, got, info, err)
 		}
 		must(t, store.Verify())
 	}

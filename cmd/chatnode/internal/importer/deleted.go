@@ -9,9 +9,8 @@ import (
 // This file keeps an import from bringing back a person who was deleted after an earlier import.
 
 var (
-	deletedUser    = source.Omitted("users", "deleted after an earlier import; their messages and reactions are not imported again")
-	deletedDirect  = source.Omitted("conversations", "direct conversations of deleted users")
-	beforeDeletion = source.Omitted("conversations", "imported before one of their users was deleted; not compared with the export")
+	deletedUser   = source.Omitted("users", "deleted after an earlier import; their messages and reactions are not imported again")
+	deletedDirect = source.Omitted("conversations", "direct conversations of deleted users")
 )
 
 func isDeleted(u *source.User) bool { return u != nil && u.Deleted }
@@ -23,18 +22,16 @@ func omitDeletedMembers(c *source.Conversation) bool {
 	return found
 }
 
-// omitDeletedContent removes the messages and reactions of deleted users, and reports whether such a user occurs in the messages.
-func omitDeletedContent(messages []source.Message) (found bool) {
+// omitDeletedContent removes the messages and reactions of deleted users.
+func omitDeletedContent(messages []source.Message) {
 	byDeleted := func(r source.Reaction) bool { return isDeleted(r.User) }
 	for i := range messages {
 		m := &messages[i]
-		found = found || isDeleted(m.Author) || isDeleted(m.PinnedBy) || slices.ContainsFunc(m.Reactions, byDeleted)
 		m.Reactions = slices.DeleteFunc(m.Reactions, byDeleted)
 		if isDeleted(m.Author) {
 			m.Deleted, m.Mentions = true, nil
 		}
 	}
-	return found
 }
 
 // deletedInExport reports whether a message was deleted in the other system. Deleting an account here does not delete its messages.

@@ -4,17 +4,13 @@ import (
 	"context"
 	"slices"
 
-	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/source"
 	"github.com/chatnode/chatnode/internal/customemoji"
 	"github.com/chatnode/chatnode/internal/humanize"
 	"github.com/chatnode/chatnode/node/admin"
 )
 
-var (
-	emojiWithoutImage = source.Omitted("custom emoji", "the image is not in the export")
-	emojiUnsupported  = source.Omitted("custom emoji", "they require feature level 6; import again after the upgrade")
-)
+var emojiWithoutImage = source.Omitted("custom emoji", "the image is not in the export")
 
 // importEmoji adds the export's custom emoji. One whose name exists keeps its image.
 func (r *run) importEmoji(ctx context.Context) error {
@@ -24,10 +20,6 @@ func (r *run) importEmoji(ctx context.Context) error {
 			existing, err = r.Client.EmojiNames(ctx)
 			return err
 		})
-		if reason, _ := chat.ReasonOf(err); chat.CodeOf(err) == chat.NotFound || reason == chat.ReasonUpgradeRequired {
-			r.tally.Add(emojiUnsupported, len(r.export.Emoji), "")
-			return nil
-		}
 		if err != nil {
 			return err
 		}

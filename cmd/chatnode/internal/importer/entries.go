@@ -30,7 +30,6 @@ type writer struct {
 	stored   *stored
 	kind     chat.Kind
 	age      age
-	level7   bool
 	accounts map[chat.UserID]bool
 	tally    *source.Tally
 
@@ -51,7 +50,7 @@ type writer struct {
 func (s *sender) newWriter(t *source.Tally) *writer {
 	return &writer{
 		history: s.history, stored: &s.stored, kind: s.kind, age: s.ageOf(&s.stored), accounts: s.accounts, tally: t,
-		seq: s.stored.Head, timeMS: s.CreatedMS, threads: map[int64]chat.Seq{}, level7: s.level7,
+		seq: s.stored.Head, timeMS: s.CreatedMS, threads: map[int64]chat.Seq{},
 	}
 }
 
@@ -166,9 +165,7 @@ func (w *writer) startThread(id int64, root *storedMessage) {
 func (w *writer) writePart(m *source.Message, root chat.Seq, p part, continues bool) {
 	e := imports.Entry{
 		Type: imports.Message, Sender: m.Author.Account, Text: p.text, ContentType: m.ContentType, Target: root, ThreadOnly: root != 0 && !m.Broadcast,
-	}
-	if !w.level4 {
-		e.Ref = m.Ref
+		Ref: m.Ref,
 	}
 	if !continues {
 		e.Mentions = m.Mentions

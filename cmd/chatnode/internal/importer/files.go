@@ -107,9 +107,6 @@ func (s *sender) attachFiles(ctx context.Context, entries []entry) error {
 // fileID returns the same UUID in every run, so that a repeated upload is recognized. Its last byte is the file's position in the message,
 // because names such as image.png do not tell a later run which file is missing.
 func (s *sender) fileID(e *entry, index int) chat.ClientID {
-	if s.level4 {
-		return uuidOf(s.source, e.seq, index)
-	}
 	id := uuidOf(fmt.Sprintln(s.source, e.Ref, e.Sender, e.files[index].Name), e.seq, index)
 	id[len(id)-1] = byte(index)
 	return id

@@ -139,13 +139,13 @@ func convert(tb testing.TB, open format, path string) (out converted, err error)
 	must(tb, err)
 	const group = 1
 	log := fsmtest.Log{Machine: fsm.New(group, conv.New()), Store: fsmtest.NewStore()}
-	log.Must(tb, fsmtest.Epoch, fsm.RaiseLevel{To: fsm.Level5})
+	log.Must(tb, fsmtest.Epoch, fsm.RaiseLevel{To: fsm.Level9})
 	out.convs = map[chat.ConvID][]string{}
 	for _, c := range r.export.Conversations {
 		describe(c, r.tally)
 		messages, err := c.Read(r.tally)
 		must(tb, err)
-		s := &sender{run: r, history: newHistory(c, messages, r.now, false, r.tally), attempt: r.tally}
+		s := &sender{run: r, history: newHistory(c, messages, r.now, r.tally), attempt: r.tally}
 		for attempt := 0; attempt == 0 || out.convs[s.id] != nil; attempt++ {
 			s.id, s.kind = conversationID(c, "", attempt)
 		}

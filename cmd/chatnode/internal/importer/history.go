@@ -41,12 +41,11 @@ type history struct {
 	losses   *source.Tally
 
 	deletions []int64 // the times of the omitted messages that the export reports as deleted
-	level4    bool    // the history is limited to what feature level 4 supports
 }
 
 // newHistory repairs or omits what the server would reject. It modifies messages.
-func newHistory(c *source.Conversation, messages []source.Message, now time.Time, level4 bool, t *source.Tally) *history {
-	h := &history{Conversation: c, messages: messages, losses: t, level4: level4}
+func newHistory(c *source.Conversation, messages []source.Message, now time.Time, t *source.Tally) *history {
+	h := &history{Conversation: c, messages: messages, losses: t}
 	h.repairTimes(now.UnixMilli() * 1000)
 	h.buildThreads()
 	pins := 0
@@ -268,7 +267,7 @@ func (h *history) chooseMembers() {
 	}
 	slices.SortStableFunc(users, func(a, b chat.UserID) int { return rank(b) - rank(a) })
 	h.count(tooManyMembers, len(users)-most)
-	if len(users) > most && !h.level4 {
+	if len(users) > most {
 		users = h.enabledFirst(users)
 	}
 	if len(users) == 0 && !h.Public && len(h.messages) > 0 {
@@ -296,7 +295,7 @@ func (h *history) chooseMembers() {
 func (h *history) enabledFirst(users []chat.UserID) []chat.UserID {
 	enabled := map[chat.UserID]int{}
 	for _, u := range h.Members {
-		if !u.Disabled() && !u.Guest {
+		if u.HasFullAccess() {
 			enabled[u.Account] = 1
 		}
 	}

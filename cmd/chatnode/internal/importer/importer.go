@@ -64,11 +64,9 @@ type run struct {
 	tally  *source.Tally
 	now    time.Time
 
-	accounts    map[chat.UserID]bool // of the export's users, except deleted ones
-	earlier     map[chat.ConvID]imports.Conversation
-	belowLevel5 bool // the cluster cannot extend an import
-	level7      bool // the cluster can import permissions
-	logs        logDecoder
+	accounts map[chat.UserID]bool // of the export's users, except deleted ones
+	earlier  map[chat.ConvID]imports.Conversation
+	logs     logDecoder
 
 	mu      sync.Mutex // guards the following fields while conversations are imported
 	report  Report
@@ -88,9 +86,6 @@ func Run(ctx context.Context, export *source.Export, tally *source.Tally, o Opti
 	r.Progress.setStage("creating accounts")
 	if err := r.createAccounts(ctx, users); err != nil {
 		return nil, err
-	}
-	if r.level7 = users.Permissions; !r.level7 && r.Client != nil {
-		tally.Add(noPermissions, 1, "")
 	}
 	if err := r.importAll(ctx, users); err != nil {
 		return nil, fmt.Errorf("the import stopped, and the same command continues it: %w", err)
@@ -172,8 +167,8 @@ func (r *run) importOne(ctx context.Context, j job) error {
 	if err != nil {
 		return err
 	}
-	reduced := omitDeletedContent(messages) || j.reduced
-	h := newHistory(j.Conversation, messages, r.now, r.belowLevel5, r.tally)
+	omitDeletedContent(messages)
+	h := newHistory(j.Conversation, messages, r.now, r.tally)
 	s := &sender{run: r, history: h, attempt: new(source.Tally)}
 	defer func() { r.Progress.skip(work(j.Conversation) - s.progress) }()
 	if len(h.messages) == 0 && h.Kind != chat.Channel && j.earlier.Conv == "" {
@@ -201,10 +196,7 @@ func (r *run) importOne(ctx context.Context, j job) error {
 	case errors.Is(err, errDeleted):
 		h.count(deletedConversation, 1)
 		return nil
-	case errors.Is(err, errDiffers) && reduced && s.wasDone:
-		h.count(beforeDeletion, 1)
-		return nil
-	case errors.Is(err, errDiffers), errors.Is(err, errAccess), errors.Is(err, errDownload), rejected(err):
+	case errors.Is(err, errAccess), errors.Is(err, errDownload), rejected(err):
 		out.Error = humanize.Of(err)
 	default:
 		return fmt.Errorf("%s: %w", s.id, err)

@@ -28,7 +28,7 @@ var errDeleted = errors.New("the conversation has been deleted")
 // originOf returns the part of a conversation's [imports.Batch.Source] before the first colon.
 func (r *run) originOf(c *source.Conversation) string { return hashOf(r.Prefix + " " + c.Origin) }
 
-// anchorOf returns the rest of the source at feature level 5.
+// anchorOf returns the rest of the source. An import at feature level 4 stored a digest there instead.
 func (r *run) anchorOf(c *source.Conversation) string {
 	if c.Anchor == "" {
 		return ""
@@ -36,15 +36,11 @@ func (r *run) anchorOf(c *source.Conversation) string {
 	return hashOf(r.Prefix + " " + c.Anchor)
 }
 
-// listEarlier returns the conversations of all earlier imports, and finds out whether the cluster can extend them.
+// listEarlier returns the conversations of all earlier imports.
 func (r *run) listEarlier(ctx context.Context) (all []imports.Conversation, _ error) {
 	for after := ""; r.Client != nil; {
 		var page imports.List
 		err := retry(ctx, func() error { return r.Client.Get(ctx, imports.ListPath+"?after="+url.QueryEscape(after), &page) })
-		if reason, _ := chat.ReasonOf(err); chat.CodeOf(err) == chat.NotFound || reason == chat.ReasonUpgradeRequired {
-			r.belowLevel5 = true
-			return nil, nil
-		}
 		all, after = append(all, page.Conversations...), page.Next
 		if err != nil || after == "" {
 			return all, err
@@ -145,9 +141,6 @@ func (s *sender) begin(ctx context.Context, j job) (err error) {
 		s.id, s.kind, s.continued = j.earlier.Conv, s.Kind, true
 		return nil
 	}
-	if s.level4 {
-		s.limitToLevel4()
-	}
 	origin := s.originOf(s.Conversation) + ":"
 	for attempt := j.attempt; attempt < idAttemptsMax; attempt++ {
 		s.id, s.kind = conversationID(s.Conversation, s.Prefix, attempt)
@@ -157,9 +150,6 @@ func (s *sender) begin(ctx context.Context, j job) (err error) {
 			continue
 		}
 		s.source = origin + s.anchorOf(s.Conversation)
-		if s.level4 {
-			s.source = origin + s.digest()
-		}
 		switch err := s.create(ctx); {
 		case chat.CodeOf(err) == chat.Exists, err == nil && !strings.HasPrefix(s.state.Source, origin):
 			continue
@@ -170,8 +160,8 @@ func (s *sender) begin(ctx context.Context, j job) (err error) {
 		case attempt > 0:
 			s.count(renamedChannel, 1)
 		}
-		s.continued = !s.state.Applied
-		return s.checkDigest()
+		s.continued, s.wasDone, s.source = !s.state.Applied, s.state.Done, s.state.Source
+		return nil
 	}
 	return chat.E("import", chat.Exists, "all IDs that were tried for it are in use: pass another --prefix", nil)
 }

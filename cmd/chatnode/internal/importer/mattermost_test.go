@@ -48,6 +48,7 @@ not JSON
 
 const mattermostConverted = `blue-town-square
   1 +0s system:import create channel "Town Square (Blue)"
+  2 +0s system:import settings
 d~ann~ann
   1 +0s ann create direct "" [{ann writer}]
   2 +0s ann message "note"
@@ -60,7 +61,8 @@ d~ann~jira
 group-520078b68f9f
   1 +0s cy create group ""
   2 +0s cy members [{cy writer} {ann writer} {bob writer}]
-  3 +0s cy message "group"
+  3 +0s cy settings
+  4 +0s cy message "group"
 red-404
   1 +0s ann create channel "Secret (Red)"
   2 +0s ann members [{ann owner}]

@@ -59,8 +59,8 @@ func (w *writer) changeMembers() (late []chat.Change) {
 	return members[early:]
 }
 
-// introduce adds and removes the authors who are not members, before the first message. User erasure then finds their messages at feature
-// level 4, but they can read nothing.
+// introduce adds and removes the authors who are not members, before the first message. User erasure then finds their messages,
+// but they can read nothing.
 func (w *writer) introduce() {
 	for users := range slices.Chunk(w.former, chat.MembersPerCommand) {
 		var added, removed []chat.Change

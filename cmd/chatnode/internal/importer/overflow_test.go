@@ -1,11 +1,14 @@
 package importer
 
 import (
+	"bytes"
+	"compress/gzip"
 	"encoding/json"
 	"fmt"
 	"math/rand/v2"
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"slices"
 	"strconv"
 	"testing"
@@ -59,7 +62,7 @@ func importInto(t *testing.T, store *accounttest.Store, c *source.Conversation, 
 		var b imports.Batch
 		json.NewDecoder(r.Body).Decode(&b)
 		c, err := admin.ImportCommand("all", &b)
-		if err != nil || fsm.LevelOf(c.Tag()) > store.Level() || !before(&c) {
+		if err != nil || !before(&c) {
 			http.Error(w, `{"type":"error","code":"invalid","message":"rejected"}`, http.StatusBadRequest)
 			return
 		}
@@ -74,7 +77,7 @@ func importInto(t *testing.T, store *accounttest.Store, c *source.Conversation, 
 	defer server.Close()
 	client := &adminclient.Client{Base: server.URL}
 	r := &run{Options: Options{Client: client, Progress: new(Progress)}, tally: new(source.Tally), now: time.Now()}
-	r.export, r.belowLevel5, r.accounts = new(source.Export), store.Level() < fsm.Level5, map[chat.UserID]bool{c.Members[0].Account: true}
+	r.export, r.accounts = new(source.Export), map[chat.UserID]bool{c.Members[0].Account: true}
 	must(t, r.importOne(t.Context(), job{Conversation: c}))
 	omitted, _ := r.tally.Counts()
 	return r.report.Conversations[0], omitted
@@ -122,15 +125,33 @@ func TestLargeChannelResumes(t *testing.T) {
 	must(t, store.Verify())
 }
 
-func TestLargeChannelBelowLevel5(t *testing.T) {
-	t.Parallel()
+// importedAtLevel4 returns an upgraded store with the batches that an importer once sent to a cluster at feature level 4.
+func importedAtLevel4(t *testing.T, name string) *accounttest.Store {
+	t.Helper()
+	file, err := os.ReadFile("testdata/level4-" + name + ".jsonl.gz")
+	must(t, err)
+	lines, err := gzip.NewReader(bytes.NewReader(file))
+	must(t, err)
 	store := accounttest.NewAt(t, fsm.Level4)
-	got, omitted := importCrowd(t, store, crowdSize, everyBatch)
-	if got.Error != "" || got.Members != chat.ChannelMembersMax || len(omitted) != 1 || omitted[0].Reason != level4Members {
-		t.Errorf("got %+v, omitted %v", got, omitted)
+	for batches := json.NewDecoder(lines); batches.More(); {
+		var b imports.Batch
+		must(t, batches.Decode(&b))
+		c, err := admin.ImportCommand("all", &b)
+		must(t, err)
+		store.Propose("", fsm.Encode(nil, c), time.Time{}, func(res fsm.Result, err error) {
+			if err != nil || res.Refused() {
+				t.Errorf("the batch after %d: %+v, %v", c.After, res, err)
+			}
+		})
 	}
 	store.Finalize(t)
-	got, omitted = importCrowd(t, store, crowdSize, everyBatch)
+	return store
+}
+
+func TestLargeChannelOfLevel4GetsItsOtherMembers(t *testing.T) {
+	t.Parallel()
+	store := importedAtLevel4(t, "crowd")
+	got, omitted := importCrowd(t, store, crowdSize, everyBatch)
 	info, err := router.Ask(t.Context(), store, reads.InfoQuery{Conv: "all", User: reads.App})
 	if err != nil || info.MemberCount != crowdSize || got.Error != "" || len(omitted) > 0 {
 		t.Errorf("after the upgrade: %d members, %+v, %v, %v", info.MemberCount, got, omitted, err)
@@ -142,7 +163,7 @@ func TestDisabledMembersAreOmittedFirst(t *testing.T) {
 	for i := range chat.GroupMembersMax + 1 {
 		c.Members = append(c.Members, &source.User{Account: crowdUser(i), Inactive: i == 0})
 	}
-	h := newHistory(c, []source.Message{{Author: c.Members[0], TimeUS: 1e15, Text: "hello"}}, time.Now(), false, new(source.Tally))
+	h := newHistory(c, []source.Message{{Author: c.Members[0], TimeUS: 1e15, Text: "hello"}}, time.Now(), new(source.Tally))
 	if len(h.members) != chat.GroupMembersMax || fmt.Sprint(h.former) != "[u00000]" {
 		t.Errorf("%d members, and the former members %v", len(h.members), h.former)
 	}

@@ -38,10 +38,9 @@ var (
 )
 
 var pictureOutcomes = map[imports.Outcome]source.Reason{
-	imports.Kept:        source.Omitted(profilePictures, "set or removed in chatnode"),
-	imports.Outdated:    source.Omitted(profilePictures, "a newer export has been imported"),
-	imports.Malformed:   invalidPicture,
-	imports.Unsupported: source.Omitted(profilePictures, "they require feature level 9; import again after the upgrade"),
+	imports.Kept:      source.Omitted(profilePictures, "set or removed in chatnode"),
+	imports.Outdated:  source.Omitted(profilePictures, "a newer export has been imported"),
+	imports.Malformed: invalidPicture,
 }
 
 // asPicture turns the reason for omitting an attachment into that for a profile picture.
@@ -118,8 +117,6 @@ func (j *pictureImport) importSome(ctx context.Context, some []*portrait) error 
 // identify returns the ID of a picture, or the reason to omit it. Slack gives each new picture a new link.
 func (j *pictureImport) identify(p *portrait) (string, source.Reason) {
 	switch f := p.Picture; {
-	case j.Client != nil && !j.roster.Pictures:
-		return "", pictureOutcomes[imports.Unsupported]
 	case j.roster.older && p.known != nil:
 		return "", pictureOutcomes[imports.Outdated]
 	case f.URL != "":

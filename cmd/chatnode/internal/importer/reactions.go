@@ -6,7 +6,6 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/source"
-	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/internal/customemoji"
 	"github.com/chatnode/chatnode/internal/slackmsg"
 	"github.com/chatnode/chatnode/wire/imports"
@@ -33,17 +32,12 @@ func (h *history) chooseReactions(m *source.Message) {
 		}
 	}
 	h.count(badReaction, len(m.Reactions)-len(valid))
-	m.Reactions = limitReactions(valid, chat.OwnReactionsMax, chat.ReactionKindsMax)
+	m.Reactions = limitReactions(valid)
 	h.count(excessReaction, len(valid)-len(m.Reactions))
 	for _, r := range m.Reactions {
 		if strings.HasPrefix(r.Name, ":") {
 			h.count(customReaction, 1)
 		}
-	}
-	if h.level4 {
-		fewer := limitReactions(valid, 1, rows.Level4ReactionKindsMax)
-		h.count(level4Reaction, len(m.Reactions)-len(fewer))
-		m.Reactions = fewer
 	}
 }
 
@@ -57,12 +51,12 @@ func reactionText(name string) (text string, standard bool) {
 }
 
 // limitReactions returns the first reactions that fit the limits, without repetitions.
-func limitReactions(all []source.Reaction, userMax, kindsMax int) (kept []source.Reaction) {
+func limitReactions(all []source.Reaction) (kept []source.Reaction) {
 	byUser, kinds := map[chat.UserID][]string{}, map[string]bool{}
 	for _, r := range all {
 		own := byUser[r.User.Account]
 		repeated := slices.ContainsFunc(own, func(text string) bool { return chat.SameReaction(text, r.Name) })
-		if !repeated && len(own) < userMax && (kinds[r.Name] || len(kinds) < kindsMax) {
+		if !repeated && len(own) < chat.OwnReactionsMax && (kinds[r.Name] || len(kinds) < chat.ReactionKindsMax) {
 			byUser[r.User.Account], kinds[r.Name], kept = append(own, r.Name), true, append(kept, r)
 		}
 	}

@@ -6,7 +6,6 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/source"
-	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/service/account/accounttest"
@@ -25,15 +24,14 @@ func TestResumedImportHasAllReactions(t *testing.T) {
 		return all, nil
 	}
 	const want = "600 0 [{👍 1} {🎉 2}]"
-	for _, level := range []fsm.Level{fsm.Level4, fsm.Level5} {
-		store := accounttest.NewAt(t, level)
-		importInto(t, store, c, func(c *conv.Import) bool { return !c.Last })
-		store.Finalize(t)
+	interrupted := accounttest.New(t)
+	importInto(t, interrupted, c, func(c *conv.Import) bool { return !c.Last })
+	for name, store := range map[string]*accounttest.Store{"begun at level 4": importedAtLevel4(t, "reactions"), "interrupted": interrupted} {
 		report, omitted := importInto(t, store, c, everyBatch)
 		page, err := router.Ask(t.Context(), store, reads.MessagesQuery{Query: reads.Query{Conv: "all", User: "ann", Mode: reads.After, Limit: 5}})
 		must(t, err)
 		if got := fmt.Sprint(report.Reactions, len(omitted), page.Notes[0].Reactions); got != want || report.Unchanged {
-			t.Errorf("begun at level %d: got %s and %+v, want %s", level, got, report, want)
+			t.Errorf("%s: got %s and %+v, want %s", name, got, report, want)
 		}
 		must(t, store.Verify())
 	}

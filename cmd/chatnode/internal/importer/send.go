@@ -61,7 +61,7 @@ func (b *batch) add(e entry) bool {
 // about to be edited, so it starts over as long as that makes progress.
 func (s *sender) sendUntilDone(ctx context.Context, j job) error {
 	const stallsMax = 3
-	if s.continued && !s.level4 {
+	if s.continued {
 		if err := s.reload(ctx, math.MaxUint64); err != nil {
 			return err
 		}
@@ -94,10 +94,6 @@ func (s *sender) sendUntilDone(ctx context.Context, j job) error {
 
 // reload finds out what the server has. See [sender.load] for `since`.
 func (s *sender) reload(ctx context.Context, since chat.Seq) (err error) {
-	if s.level4 {
-		s.state, err = s.request(ctx, imports.Batch{})
-		return err
-	}
 	if err = s.load(ctx, since); chat.CodeOf(err) == chat.NotFound {
 		return errDeleted
 	}
@@ -111,13 +107,13 @@ func (s *sender) send(ctx context.Context) (err error) {
 	w, head := s.newWriter(s.attempt), s.state.Head
 	var b batch
 	for e := range w.entries {
-		if e.seq <= head {
-			s.countEarlier(&e)
+		if e.seq <= head { // the entry that created the conversation
+			s.counts.count(&e)
 			s.advance(w.position, s.Progress.skip)
 			continue
 		}
 		// An interrupted import can continue with an export that has older messages. Search finds those by their dates only in an extension.
-		if !s.level4 && !s.state.Done && e.Type == imports.Message && e.TimeMS < s.stored.lastMS {
+		if !s.state.Done && e.Type == imports.Message && e.TimeMS < s.stored.lastMS {
 			if err = s.sendBatch(ctx, b.entries, true); err != nil {
 				break
 			}
@@ -133,7 +129,7 @@ func (s *sender) send(ctx context.Context) (err error) {
 		}
 	}
 	s.counts.add(w.present)
-	if err == nil && (len(b.entries) > 0 || !s.state.Done || !s.level4 && s.export.AsOfMS > s.stored.AsOfMS) {
+	if err == nil && (len(b.entries) > 0 || !s.state.Done || s.export.AsOfMS > s.stored.AsOfMS) {
 		err = s.sendBatch(ctx, b.entries, true)
 	}
 	if err != nil {
@@ -172,8 +168,8 @@ func (s *sender) actual(planned chat.Seq) chat.Seq {
 
 // post appends and counts entries. A dry run only counts them.
 func (s *sender) post(ctx context.Context, entries []entry, last bool) (err error) {
-	b := imports.Batch{After: s.state.Head, Last: last, Extend: !s.level4, Entries: make([]imports.Entry, len(entries))}
-	if last && !s.level4 {
+	b := imports.Batch{After: s.state.Head, Last: last, Extend: true, Entries: make([]imports.Entry, len(entries))}
+	if last {
 		b.AsOfMS = s.export.AsOfMS
 	}
 	for i := range entries {

@@ -12,9 +12,8 @@ import (
 )
 
 var (
-	staysPrivate  = source.Omitted("settings", "public in the export, but people have written in the private channel here")
-	noPermissions = source.Omitted("settings", "the rights of members to pin, invite, set topics and use @all require feature level 7; "+finalize)
-	nowDefault    = source.Changed("conversations", "made default channels, to which new accounts are added")
+	staysPrivate = source.Omitted("settings", "public in the export, but people have written in the private channel here")
+	nowDefault   = source.Changed("conversations", "made default channels, to which new accounts are added")
 )
 
 // changeSettings writes one entry with the settings that the export changes.
@@ -24,12 +23,10 @@ func (w *writer) changeSettings() {
 	}
 	want := imports.Entry{Title: w.Title}
 	if w.kind == chat.Channel {
-		want.Topic, want.Public, want.AdminsOnly, want.Archived = w.Topic, w.Public, w.Archived && w.level4, w.Archived && !w.level4
-		// Level 4 restricts archived channels, but sets no other permission. Any other restriction lasts until an export lifts it.
+		want.Topic, want.Public, want.Archived = w.Topic, w.Public, w.Archived
+		// Imports at level 4 restricted archived channels, but set no other permission. Any other restriction lasts until an export lifts it.
 		moderated := w.stored.settings[imports.SetAdminsOnly].imported != "" && w.stored.settings["pin_messages"].known
-		if w.level7 && (w.Permissions.Post == chat.PermitAdmins || moderated && w.Assumed) {
-			want.AdminsOnly = true
-		}
+		want.AdminsOnly = w.Permissions.Post == chat.PermitAdmins || moderated && w.Assumed
 	}
 	e := imports.Entry{Type: imports.Settings}
 	set := func(name imports.Setting) bool {
@@ -50,17 +47,13 @@ func (w *writer) changeSettings() {
 	} else {
 		e.Public = set(imports.SetPublic) && want.Public
 	}
-	// At feature level 4, admins_only stands for archiving. If someone has lifted it here, the channel is in use again.
+	// In an import of feature level 4, admins_only stands for archiving. If someone has lifted it here, the channel is in use again.
 	if restricted := w.stored.settings[imports.SetAdminsOnly]; restricted.imported == "" || !restricted.local || want.AdminsOnly {
 		e.AdminsOnly = set(imports.SetAdminsOnly) && want.AdminsOnly
 		e.Archived = set(imports.SetArchived) && want.Archived
 	}
 	e.Permissions = w.changedPermissions()
-	changed := len(e.Set) > 0 || !e.Permissions.IsZero()
-	if w.level4 {
-		e.Set = nil
-	}
-	if changed {
+	if len(e.Set) > 0 || !e.Permissions.IsZero() {
 		w.write(e)
 	}
 }
@@ -77,7 +70,6 @@ func permissionFields(p *chat.Permissions) map[imports.Setting]*chat.Permission 
 // changedPermissions returns the permissions that the export changes.
 func (w *writer) changedPermissions() (want chat.Permissions) {
 	switch {
-	case !w.level7:
 	case w.kind == chat.Group: // an invitation would reveal its history
 		want = chat.Permissions{PinMessages: chat.PermitMembers, SetTopic: chat.PermitMembers}
 	case !w.Unlisted:

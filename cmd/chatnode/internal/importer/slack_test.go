@@ -75,7 +75,8 @@ const slackConverted = `cafe
 comments-on-to-do
   1 +0s ann create channel "Comments on To do?"
   2 +0s ann members [{ann owner}]
-  3 +0s ann message "done"
+  3 +0s ann settings
+  4 +0s ann message "done"
 d~ann~bob
   1 +0s bob create direct "" [{bob writer} {ann writer}]
   2 +0s bob message "psst"
@@ -86,6 +87,7 @@ d~ann~cy
 flagged
   1 +0s operator-2 create channel "flagged"
   2 +0s operator-2 members [{operator-2 owner}]
+  3 +0s operator-2 settings
 general
   1 -1s cy create channel "general"
   2 -1s cy members [{guest.x writer} {ci writer} {slackbot writer}]
@@ -116,7 +118,8 @@ secret
   2 +0s ann members [{bob writer}]
   3 +0s ann members [{bob none}]
   4 +0s ann members [{ann owner}]
-  5 +0s bob message "before I left"
+  5 +0s ann settings
+  6 +0s bob message "before I left"
 stray
   1 +0s ann create channel "stray"
   2 +0s ann members [{ann owner}]
@@ -125,7 +128,8 @@ vacant
   1 +0s ann create channel "vacant"
   2 +0s ann members [{ann writer}]
   3 +0s ann members [{ann none}]
-  4 +0s ann message "last one out"
+  4 +0s ann settings
+  5 +0s ann message "last one out"
 1 attachments: hidden by the limits of Slack's free plan
 1 attachments: only linked in the export, and --download-files is not set
 1 canvases: not supported

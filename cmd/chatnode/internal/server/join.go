@@ -68,7 +68,7 @@ func (a *app) join(cmd *cobra.Command) error {
 const lookupTimeout = 2 * time.Second
 
 // loopbackAmongMachines rejects a new node that would tell a cluster on other machines to reach it at a loopback address. The cluster
-// would find that out too, but not before the other settings are right, and not if it runs an earlier release.
+// would find that out too, but not before the other settings are right.
 func loopbackAmongMachines(ctx context.Context, cfg *node.Config) error {
 	own := cmp.Or(cfg.Advertise.Peer, cfg.Listen.Peer)
 	if !cli.IsLoopback(own) || datadir.KeptID(cfg.DataDir) != "" {

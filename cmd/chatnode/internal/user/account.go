@@ -10,7 +10,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/adminclient"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
@@ -43,10 +42,7 @@ be verified again. The command lists your incoming webhooks that keep working.`,
 		if err != nil {
 			return err
 		}
-		body := map[string]any{"password": was, "new_password": password}
-		if *revoke { // older nodes reject the field
-			body["revoke_webhooks"] = true
-		}
+		body := map[string]any{"password": was, "new_password": password, "revoke_webhooks": *revoke}
 		f := &factors{app: a, cmd: cmd, server: c} // the first password of an account may need its second factor
 		if err := f.change(ctx, http.MethodPost, "/v1/password", body, &struct{}{}); err != nil {
 			return err
@@ -58,7 +54,7 @@ be verified again. The command lists your incoming webhooks that keep working.`,
 
 // hasNoPassword spares a user of single sign-on a prompt that they cannot answer. If it fails, the request that follows reports why.
 func hasNoPassword(ctx context.Context, c *adminclient.Client) bool {
-	password := struct{ Allowed bool }{Allowed: true} // older nodes do not say
+	var password struct{ Allowed bool }
 	return c.Get(ctx, "/v1/password", &password) == nil && !password.Allowed
 }
 
@@ -67,8 +63,7 @@ func (a *app) listKeptWebhooks(ctx context.Context, c *adminclient.Client) {
 	var own struct {
 		Webhooks []struct{ Conv, ID, Name string }
 	}
-	err := c.Get(ctx, "/v1/account/incoming", &own)
-	if code := chat.CodeOf(err); err != nil && code != chat.NotFound && code != chat.Invalid { // older clusters have no such list
+	if err := c.Get(ctx, "/v1/account/incoming", &own); err != nil {
 		fmt.Fprintf(a.Stderr, "warning: the password was changed, but your incoming webhooks could not be listed: %v\n", err)
 	}
 	for _, w := range own.Webhooks {

@@ -107,12 +107,12 @@ func changesOf(fs *pflag.FlagSet) (ch client.Changes, err error) {
 	if limit != 0 {
 		ch.MembersMax = &limit
 	}
-	err = addLevel4Changes(fs, &ch)
+	err = addOptionChanges(fs, &ch)
 	return ch, err
 }
 
-// addLevel4Changes adds the permissions and the other settings of feature level 4 whose flags were given.
-func addLevel4Changes(fs *pflag.FlagSet, ch *client.Changes) (err error) {
+// addOptionChanges adds the permissions and the other options whose flags were given.
+func addOptionChanges(fs *pflag.FlagSet, ch *client.Changes) (err error) {
 	p, err := permissionsOf(fs)
 	if err != nil {
 		return err

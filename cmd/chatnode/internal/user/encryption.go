@@ -76,7 +76,7 @@ func createAgreed(ctx context.Context, c *client.Client, n client.Conversation) 
 // has the same name, since the user probably forgot --encrypted.
 func mayCreate(ctx context.Context, c *client.Client, conv chat.ConvID) (bool, error) {
 	twin := chat.PrivateID(string(conv))
-	if !hasFeature(c, "sealed") || !chat.IsPrivate(conv) && !chat.IsPrivateGroup(twin) {
+	if !chat.IsPrivate(conv) && !chat.IsPrivateGroup(twin) {
 		return true, nil
 	}
 	switch _, err := c.Info(ctx, conv); {

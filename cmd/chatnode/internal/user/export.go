@@ -177,10 +177,6 @@ func downloadExport(ctx context.Context, c *adminclient.Client, query url.Values
 		ctx, idleTimeout = alive, time.Hour
 	}
 	body, err := c.Open(ctx, admin.ExportPath+"?"+query.Encode(), idleTimeout)
-	if chat.CodeOf(err) == chat.NotFound && lacksExportRoute(ctx, c) {
-		return s, humanize.New("export", chat.UnsupportedVer,
-			"the node at "+c.Base+" runs an older version that does not support exports: use --addr to select an upgraded node", nil)
-	}
 	if err != nil {
 		return s, err
 	}
@@ -190,13 +186,6 @@ func downloadExport(ctx context.Context, c *adminclient.Client, query url.Values
 		err = humanize.New("export", chat.Unavailable, "the export from "+c.Base+" was interrupted (see the node's log for the reason); try again", err)
 	}
 	return s, err
-}
-
-// lacksExportRoute reports whether the node is too old to support exports. An unknown route and an unknown conversation
-// both return not_found, so the function sends a POST request as a probe. A node that has the route rejects that
-// request with a different error.
-func lacksExportRoute(ctx context.Context, c *adminclient.Client) bool {
-	return chat.CodeOf(c.Post(ctx, admin.ExportPath, nil, &struct{}{})) == chat.NotFound
 }
 
 // exportOutput returns standard output for an export. The checksum covers every byte, so control characters are escaped only on a terminal.

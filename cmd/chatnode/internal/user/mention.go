@@ -49,10 +49,9 @@ func (a *app) mentioner(cmd *cobra.Command, c *client.Client) *mentioner {
 	}
 }
 
-// fill returns msg with the mentions found in its text. It adds no mentions if the cluster is at feature level 1,
-// because such a cluster would reject them.
+// fill returns msg with the mentions found in its text.
 func (m *mentioner) fill(ctx context.Context, msg client.Message) client.Message {
-	if !strings.ContainsAny(msg.Text, "@＠") || !hasFeature(m.client, "messages") {
+	if !strings.ContainsAny(msg.Text, "@＠") {
 		return msg
 	}
 	conv := msg.Conv
@@ -65,7 +64,7 @@ func (m *mentioner) fill(ctx context.Context, msg client.Message) client.Message
 	if slices.ContainsFunc(client.FindMentions(msg.Text, people...), func(found client.Mention) bool { return !slices.Contains(msg.Mentions, found.User) }) {
 		m.warn(fmt.Sprintf("only the first %d mentioned users are notified", chat.MentionsMax))
 	}
-	hiddenGroups := m.client.Welcome().Guest && hasFeature(m.client, "user_groups") // any word may be a handle
+	hiddenGroups := m.client.Welcome().Guest // any word may be a handle
 	if words := unmatchedWords(msg.Text, people); complete && !hiddenGroups && len(words) > 0 {
 		m.warn("not notified: " + cli.OneLine(strings.Join(words, ", ")) + " (use the user ID of a member of this conversation)")
 	}
@@ -110,7 +109,7 @@ func (m *mentioner) mayAddressEveryone(ctx context.Context, conv chat.ConvID) bo
 	ctx, cancel := context.WithTimeout(ctx, rosterTimeout)
 	defer cancel()
 	info, err := m.client.Info(ctx, conv)
-	return err == nil && hasFeature(m.client, "notify") && info.Permissions.MayAddressEveryone(info.Kind, info.Role, info.MemberCount)
+	return err == nil && info.Permissions.MayAddressEveryone(info.Kind, info.Role, info.MemberCount)
 }
 
 // roster returns the members that it can fetch within rosterTimeout, with display names if the text needs them. It
@@ -129,7 +128,7 @@ func (m *mentioner) roster(ctx context.Context, conv chat.ConvID, text string) (
 	if err != nil {
 		return nil, false
 	}
-	if info.MemberCount > len(info.Members) && hasFeature(m.client, "people") {
+	if info.MemberCount > len(info.Members) {
 		m.conv = "" // the result applies only to this text
 		return m.search(ctx, conv, text)
 	}

@@ -14,9 +14,6 @@ const absentNamedMax = 10
 // userGroups returns the user groups that a text mentions, as people with their handles as IDs. It warns about their members who are not
 // in the conversation. Like [mentioner.roster], it ignores errors, because the server expands a handle in any case.
 func (m *mentioner) userGroups(ctx context.Context, conv chat.ConvID, text string, members []client.Person) (groups []client.Person) {
-	if !hasFeature(m.client, "user_groups") {
-		return nil
-	}
 	words := map[string]bool{}
 	for _, u := range client.MentionedUsers(text) {
 		words[chat.UserGroupHandle(string(u))] = true

@@ -129,7 +129,7 @@ func (c *slashCommands) there(ctx context.Context, conv chat.ConvID, members []c
 	var said []string
 	for p, err := range c.c.WatchPresence(ctx, conv, others...) {
 		if err != nil {
-			return "" // older nodes do not support presence
+			return "" // presence is optional
 		}
 		for _, u := range p.Users {
 			if seen := tui.Seen(u, time.Now()); seen != "" {

@@ -30,9 +30,6 @@ func (c *slashCommands) typed(ctx context.Context, m client.Message) client.Mess
 
 // share runs the slash command /forward, /save-message, /reactions or /nopreview.
 func (c *slashCommands) share(ctx context.Context, conv chat.ConvID, name, rest string) (string, error) {
-	if !slices.Contains(c.c.Welcome().Features, "forward") {
-		return "", errors.New(name + " is not supported by this cluster: an administrator must upgrade it and finalize the upgrade")
-	}
 	seq, text, err := c.message(ctx, conv, rest, name == "/nopreview")
 	if err != nil {
 		return "", err

@@ -53,12 +53,12 @@ func (c *slashCommands) act(ctx context.Context, conv chat.ConvID, name, rest st
 	return err
 }
 
-// react adds or removes a reaction. Without an emoji, it removes the latest one. Below feature level 5, a new reaction replaces the old one.
+// react adds or removes a reaction. Without an emoji, it removes the latest one.
 func (c *slashCommands) react(ctx context.Context, conv chat.ConvID, seq chat.Seq, emoji string, remove bool) (chat.Ack, error) {
 	switch {
 	case emoji != "" && remove:
 		return c.c.RemoveReaction(ctx, conv, seq, emoji)
-	case emoji != "" && slices.Contains(c.c.Welcome().Features, "multiple_reactions"):
+	case emoji != "":
 		return c.c.AddReaction(ctx, conv, seq, emoji)
 	}
 	return c.c.React(ctx, conv, seq, emoji)

@@ -19,9 +19,6 @@ func (c *slashCommands) thread(ctx context.Context, conv chat.ConvID, rest strin
 	if err != nil {
 		return "", err
 	}
-	if !hasFeature(c.c, "notify") {
-		return c.list(ctx, client.Query{Conv: conv, Thread: seq})
-	}
 	info, err := c.c.Info(ctx, conv) // read the head first, so that the list covers everything marked as read
 	if err != nil {
 		return "", err

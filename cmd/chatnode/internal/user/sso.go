@@ -71,7 +71,7 @@ func offersSSO(ctx context.Context, base string) bool {
 
 func chooseProvider(ctx context.Context, c *adminclient.Client, id string) (sso.Button, error) {
 	var ways sso.Methods
-	if err := c.Get(ctx, "/v1/sign-in", &ways); err != nil && chat.CodeOf(err) != chat.NotFound { // older nodes have no such route
+	if err := c.Get(ctx, "/v1/sign-in", &ways); err != nil {
 		return sso.Button{}, err
 	}
 	all := ways.Providers

@@ -94,7 +94,7 @@ func (x *export) markOutsiders() {
 	}
 	for _, only := range x.teams {
 		for _, u := range x.users {
-			u.Outsider = !only.OpenInvite && !u.Disabled() && !x.inTeam[teamMember{u, only.Name, x.lastPart[u]}]
+			u.Outsider = !only.OpenInvite && u.HasFullAccess() && !x.inTeam[teamMember{u, only.Name, x.lastPart[u]}]
 		}
 	}
 }

@@ -45,7 +45,6 @@ type User struct {
 	Admin    bool // administers the workspace
 	Bot      bool
 	Guest    bool
-	AsGuest  bool // a Guest whom the server can store as one, so that the account need not be disabled
 	Inactive bool // deactivated, or not in the export's list of users
 	Unlisted bool // the export mentions the user, but has no record of their state
 	Outsider bool // active, but not a member of the team whose channels become public
@@ -63,9 +62,11 @@ type User struct {
 // DeletedName replaces the name in a mention of a user who is [User.Deleted]. The brackets keep it from matching an account.
 const DeletedName = "(deleted user)"
 
-// Disabled reports whether a new account for the user starts out disabled. That includes guests, because every chatnode user can
-// read all public channels.
-func (u *User) Disabled() bool { return u.Bot || u.Guest && !u.AsGuest || u.Outsider || u.Inactive }
+// Disabled reports whether a new account for the user starts out disabled.
+func (u *User) Disabled() bool { return u.Bot || u.Outsider || u.Inactive }
+
+// HasFullAccess reports whether the user is an enabled person who is no guest.
+func (u *User) HasFullAccess() bool { return !u.Disabled() && !u.Guest }
 
 // Conversation is a channel, a group conversation or a direct conversation.
 type Conversation struct {
