@@ -28,7 +28,7 @@ func asUTF16(s string) string {
 func TestInputAsItIsSaved(t *testing.T) {
 	c := clustertest.Start(t, clustertest.Config{Nodes: 1, Replicas: 1, Groups: 1})
 	const text = "Größe\n漢字 🙂\n"
-	for name, input := range map[string]string{"plain": text, "marked": "\ufeff" + text, "wide": asUTF16(text)} {
+	for name, input := range map[string]string{"plain": text, "marked": "\ufeff" + text, "wide": asUTF16(text), "blank": "Größe\n \t\n漢字 🙂\n"} {
 		if _, stderr, code := talk(t, c, "ann", input, "send", name, "--create"); code != cli.ExitOK {
 			t.Fatalf("%s: send: %s", name, stderr)
 		}

@@ -163,8 +163,11 @@ func readFile(v *viper.Viper, path string) ([]byte, error) {
 	return content, nil
 }
 
-// syntaxHint returns what the parser's error lacks: the line of a JSON error, or that a YAML file is indented with tabs.
+// syntaxHint returns what the parser's error lacks: the line of a JSON error, a pasted code fence, or YAML that is indented with tabs.
 func syntaxHint(err error, extension string, content []byte) string {
+	if bytes.HasPrefix(bytes.TrimSpace(content), []byte("```")) {
+		return " (remove the ``` lines of the Markdown code block)"
+	}
 	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
 		return fmt.Sprintf(" (line %d)", 1+bytes.Count(content[:min(int(syntax.Offset), len(content))], []byte("\n")))
 	}

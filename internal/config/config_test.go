@@ -241,6 +241,7 @@ func TestFilesAsTheyAreSaved(t *testing.T) {
 		"TOML, marked":          {"c.toml", "\ufefflisten = \"file\"\r\n[log]\r\nlevel = \"high\"\r\n", ""},
 		"JSON, UTF-16":          {"c.json", utf16(`{"listen": "file", "log": {"level": "high"}}`), ""},
 		"Latin-1":               {"c.yaml", "listen: file\n# f\xfcr alle\n", "line 2: the text is not valid UTF-8"},
+		"Markdown":              {"c.yaml", "```yaml\nlisten: file\n```\n", "Markdown code block"},
 		"RTF":                   {"c.yaml", `{\rtf1\ansi listen: file}`, "RTF"},
 		"a space that is none":  {"c.yaml", "listen: file\u00a0\n", "listen begins or ends with an invisible character (U+00A0)"},
 		"no-break indentation":  {"c.yaml", "listen: file\nlog:\n\u00a0\u00a0level: high\n", "line 3 has an invisible character"},

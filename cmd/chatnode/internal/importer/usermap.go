@@ -65,6 +65,9 @@ func mapUsers(users []*source.User, file []byte) (ignored []string, err error) {
 	var faults []error
 	for _, row := range rows {
 		if err := mapUser(named(row.Cells[0]), row.Cells); err != nil {
+			if len(row.Cells) == 2 && named(row.Cells[0]) == nil && named(row.Cells[1]) != nil {
+				err = fmt.Errorf(`%w; if the columns are swapped, use the header "chatnode,source"`, err)
+			}
 			faults = append(faults, fmt.Errorf("line %d: %w", row.Line, err))
 		}
 	}

@@ -22,6 +22,7 @@ func TestUserMap(t *testing.T) {
 		"# people\r\r@Ann \t staff:17\u00a0\rbob   bob\r":                            "staff:17 bob",
 		"anne,ann":           `line 1: no user in the export has the ID, username or email address "anne"`,
 		"ann,ann\nU1,other":  "line 2: an earlier line maps U1 to ann",
+		"account,user\na,U1": `line 2: no user in the export has the ID, username or email address "a"; if the columns are swapped`,
 		"user,account\n":     "the file maps no users",
 		"twin,cy":            `line 1: "twin" matches 2 users`,
 		"ann,Ann Arbor":      `line 1: "Ann Arbor" is not a valid user ID`,

@@ -185,7 +185,7 @@ func (s *sender) lines(parent context.Context) error {
 		case <-ctx.Done():
 			open = false
 		case l, ok := <-lines:
-			if open = ok && l.err == nil; open && l.text != "" {
+			if open = ok && l.err == nil; open && strings.TrimSpace(l.text) != "" {
 				s.line(ctx, l, cancel)
 			}
 			s.fail(l.err)

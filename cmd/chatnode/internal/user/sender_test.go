@@ -3,6 +3,8 @@ package user
 import (
 	"bytes"
 	"errors"
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/chatnode/chatnode/client"
@@ -36,5 +38,19 @@ func TestSeqsArePrintedInTheOrderOfTheLines(t *testing.T) {
 	err := errors.Join(s.report(last, 8), s.report(first, 7), s.report(failed, 0))
 	if got, want := out.String(), "7\n8\n"; err != nil || got != want {
 		t.Errorf("printed %q, %v; want %q", got, err, want)
+	}
+}
+
+func TestLineEndings(t *testing.T) {
+	for input, want := range map[string][]string{
+		"a\nb\n": {"a", "b"}, "a\r\nb": {"a", "b"}, "a\rb\r": {"a", "b"}, "1%\r2%\n3%\r4%": {"1%\r2%", "3%\r4%"},
+	} {
+		var got []string
+		for lines := newLines(strings.NewReader(input)); lines.Scan(); {
+			got = append(got, lines.Text())
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("%q has the lines %q, want %q", input, got, want)
+		}
 	}
 }

@@ -2,6 +2,7 @@ package user
 
 import (
 	"bufio"
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -52,9 +53,18 @@ func lineError(n int, err error) error {
 	return err
 }
 
-// newLines returns a scanner that accepts lines up to the maximum message size.
+// newLines returns a scanner that accepts lines up to the maximum message size. Carriage returns end lines only in an input without
+// line feeds, because progress bars use them within a line.
 func newLines(r io.Reader) *bufio.Scanner {
 	s := bufio.NewScanner(r)
 	s.Buffer(make([]byte, 0, 64<<10), chat.TextBytesMax+2)
+	hasLineFeeds := false
+	s.Split(func(data []byte, atEOF bool) (int, []byte, error) {
+		hasLineFeeds = hasLineFeeds || bytes.IndexByte(data, '\n') >= 0
+		if end := bytes.IndexByte(data, '\r'); atEOF && !hasLineFeeds && end >= 0 {
+			return end + 1, data[:end], nil
+		}
+		return bufio.ScanLines(data, atEOF)
+	})
 	return s
 }
