@@ -5,8 +5,8 @@ import (
 	"errors"
 	"net/http"
 	"strings"
+	"uuid"
 
-	"github.com/google/uuid"
 	"github.com/labstack/echo/v4"
 
 	"github.com/chatnode/chatnode/chat"
@@ -27,7 +27,7 @@ type incomingRequest struct {
 // keyOrNew returns the request's Idempotency-Key, or a new one if it has none.
 func (c *call) keyOrNew() (chat.ClientID, error) {
 	key, err := c.idempotencyKey()
-	return cmp.Or(key, chat.ClientID(uuid.New())), err
+	return cmp.Or(key, chat.ClientID(uuid.NewV4())), err
 }
 
 func (s *Server) createIncoming(c *call, body incomingRequest) error {

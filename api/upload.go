@@ -11,8 +11,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	"github.com/labstack/echo/v4"
 
 	"github.com/chatnode/chatnode/chat"
@@ -149,7 +149,7 @@ func sizeIn(r *http.Request, header string) (int64, error) {
 
 func (f *fileAPI) create(c *call) (err error) {
 	r := c.Request()
-	ref := gateway.RefFor(&c.who, c.conv, chat.ClientID(uuid.New()))
+	ref := gateway.RefFor(&c.who, c.conv, chat.ClientID(uuid.NewV4()))
 	if key := r.Header.Get(headerIdempotency); key != "" {
 		if ref.ID, err = keyOf(key); err != nil || ref.ID.IsZero() {
 			return invalid("the header " + headerIdempotency + " must be a UUID, which becomes the ID of the file")

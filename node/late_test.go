@@ -9,8 +9,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/chatnode/chatnode/internal/testkit/wait"
 	"github.com/chatnode/chatnode/node/datadir"
@@ -34,7 +33,7 @@ func TestRepeatedRequestUndoesNothing(t *testing.T) {
 		return answer
 	}
 	call("POST", "admin/users", `{"user":"bob","password":"correct horse battery"}`, "")
-	call("POST", "conversations", `{"kind":"direct","to":"bob"}`, uuid.NewString())
+	call("POST", "conversations", `{"kind":"direct","to":"bob"}`, uuid.NewV4().String())
 	tests := []struct{ slotOf, method, path, first, later, read, want string }{
 		{"d~ann~bob", "PATCH", "feed/d~ann~bob", `{"blocked":false}`, `{"blocked":true}`, "feed", `"blocked":true`},
 		{"ann", "PUT", "settings/theme", `"light"`, `"dark"`, "settings", `"dark"`},
@@ -42,9 +41,9 @@ func TestRepeatedRequestUndoesNothing(t *testing.T) {
 		{"bob", "POST", "admin/users/disable", `{"user":"bob","disabled":false}`, `{"user":"bob","disabled":true}`, "admin/users", `"disabled":true`},
 	}
 	for _, tt := range tests {
-		key := uuid.NewString()
+		key := uuid.NewV4().String()
 		call(tt.method, tt.path, tt.first, key)
-		call(tt.method, tt.path, tt.later, uuid.NewString())
+		call(tt.method, tt.path, tt.later, uuid.NewV4().String())
 		if tt.slotOf != "" {
 			to := beginMoveOf(t, n, tt.slotOf)
 			wait.True(t, "the slot has moved", func() bool { return hasMoved(n, tt.slotOf, to) })
@@ -54,9 +53,9 @@ func TestRepeatedRequestUndoesNothing(t *testing.T) {
 			t.Errorf("after the repeated %s %s, the state is %s, want %s", tt.method, tt.path, got, tt.want)
 		}
 	}
-	pause := uuid.NewString()
+	pause := uuid.NewV4().String()
 	call("POST", "admin/groups/pause", "{}", pause)
-	call("POST", "admin/groups/resume", "{}", uuid.NewString())
+	call("POST", "admin/groups/resume", "{}", uuid.NewV4().String())
 	call("POST", "admin/groups/pause", "{}", pause)
 	status := call("GET", "admin/status", "", "")
 	if strings.Contains(status, "moves are paused") || !strings.Contains(status, "(0 rejected, 5 already applied)") {
@@ -95,10 +94,10 @@ func TestRepeatedProfileRequest(t *testing.T) {
 		if err := png.Encode(&picture, image.NewGray(image.Rect(0, 0, 1, i+1))); err != nil {
 			t.Fatal(err)
 		}
-		key := uuid.NewString()
+		key := uuid.NewV4().String()
 		call(tt.method, tt.path, tt.body, key)
-		call("PUT", "/v1/profile", `{"name":"New"}`, uuid.NewString())
-		call("PUT", "/v1/profile/picture", picture.String(), uuid.NewString())
+		call("PUT", "/v1/profile", `{"name":"New"}`, uuid.NewV4().String())
+		call("PUT", "/v1/profile/picture", picture.String(), uuid.NewV4().String())
 		call(tt.method, tt.path, tt.body, key)
 		if _, got := ann.do("GET", "/v1/users/ann", ""); !strings.Contains(got, `"New"`) || !strings.Contains(got, "picture?v=") {
 			t.Errorf("after the repeated %s %s, the profile is %s, want the new name and picture", tt.method, tt.path, got)
@@ -124,7 +123,7 @@ func TestRetriedAdminRequestCreatesOneThing(t *testing.T) {
 		return r
 	}
 	const bot = `{"user":"deploy","bot":true}`
-	key := uuid.NewString()
+	key := uuid.NewV4().String()
 	var concurrent [4]result
 	var attempts sync.WaitGroup
 	for i := range concurrent {

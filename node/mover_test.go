@@ -6,8 +6,7 @@ import (
 	"net/http"
 	"testing"
 	"time"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/meta"
@@ -54,7 +53,7 @@ func TestSlotMovesThereAndBack(t *testing.T) {
 		return ack.Seq
 	}
 	const gone, kept = "Zq7wXk2-deleted-Vb9", "Jy4mRt8-kept-Hd3"
-	head, firstID := call("POST", "", `{"conv":"tea","kind":"group"}`, uuid.NewString()), uuid.NewString()
+	head, firstID := call("POST", "", `{"conv":"tea","kind":"group"}`, uuid.NewV4().String()), uuid.NewV4().String()
 	next := func(method, path, body, id string) chat.Seq {
 		t.Helper()
 		if head++; call(method, "/tea/messages"+path, body, id) != head {
@@ -62,8 +61,8 @@ func TestSlotMovesThereAndBack(t *testing.T) {
 		}
 		return head
 	}
-	send := func() chat.Seq { return next("POST", "", `{"text":"`+gone+`"}`, uuid.NewString()) }
-	erase := func(seq chat.Seq) { next("DELETE", fmt.Sprintf("/%d", seq), "", uuid.NewString()) }
+	send := func() chat.Seq { return next("POST", "", `{"text":"`+gone+`"}`, uuid.NewV4().String()) }
+	erase := func(seq chat.Seq) { next("DELETE", fmt.Sprintf("/%d", seq), "", uuid.NewV4().String()) }
 	first := next("POST", "", `{"text":"`+kept+`"}`, firstID)
 	erase(send())
 	for range 2 {

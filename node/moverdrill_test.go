@@ -9,8 +9,7 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
@@ -57,7 +56,7 @@ func TestMoveOutlivesItsLeaders(t *testing.T) {
 		nodes[i] = startsReady(t, c, Options{})
 	}
 	call := func(n *Node, method, path, body string) {
-		id := uuid.NewString()
+		id := uuid.NewV4().String()
 		wait.True(t, method+" "+path, func() bool {
 			resp, _ := newUser(t, n, first).do(method, "/v1/conversations"+path, body, "Idempotency-Key", id)
 			return resp.StatusCode <= http.StatusCreated

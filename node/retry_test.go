@@ -8,8 +8,7 @@ import (
 	"net/http"
 	"strings"
 	"testing"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
@@ -37,7 +36,7 @@ func TestIDsThatNoURLCarries(t *testing.T) {
 	n, ann := served(t)
 	create := func(id string, want int) {
 		t.Helper()
-		resp, answer := ann.do("POST", "/v1/conversations", fmt.Sprintf(`{"conv":%q,"kind":"group"}`, id), "Idempotency-Key", uuid.NewString())
+		resp, answer := ann.do("POST", "/v1/conversations", fmt.Sprintf(`{"conv":%q,"kind":"group"}`, id), "Idempotency-Key", uuid.NewV4().String())
 		if resp.StatusCode != want {
 			t.Errorf("creating %q: %d %s, want %d", id, resp.StatusCode, answer, want)
 		}
@@ -45,7 +44,7 @@ func TestIDsThatNoURLCarries(t *testing.T) {
 	for id, want := range map[string]int{".": 400, "..": 400, "...": 201, ".a": 201, "a.": 201, "a..b": 201, "~": 201} {
 		create(id, want)
 	}
-	old := fsm.Encode(nil, conv.Create{Conv: "..", Kind: chat.Group, Creator: "ann", Device: "d", ClientID: chat.ClientID(uuid.New())})
+	old := fsm.Encode(nil, conv.Create{Conv: "..", Kind: chat.Group, Creator: "ann", Device: "d", ClientID: chat.ClientID(uuid.NewV4())})
 	made := make(chan error, 1)
 	n.host.Propose(1, old, func(r fsm.Result, err error) { made <- errors.Join(err, r.Err("create")) })
 	if err := <-made; err != nil {
@@ -102,7 +101,7 @@ func TestRetriesInOtherWords(t *testing.T) {
 			`{"changes":[{"user":"USER2","role":"reader"}]}`,
 		}},
 	}
-	if status, _ := post("", `{"conv":"room","kind":"group","members_max":500}`, uuid.NewString()); status != http.StatusCreated {
+	if status, _ := post("", `{"conv":"room","kind":"group","members_max":500}`, uuid.NewV4().String()); status != http.StatusCreated {
 		t.Fatalf("create: %d", status)
 	}
 	made := 0
@@ -110,12 +109,12 @@ func TestRetriesInOtherWords(t *testing.T) {
 		for i, body := range append(append([]string(nil), tt.same...), tt.another...) {
 			made++
 			names := strings.NewReplacer("CONV", fmt.Sprint("c", made), "USER1", fmt.Sprint("u", made), "USER2", fmt.Sprint("w", made))
-			key := uuid.NewString()
+			key := uuid.NewV4().String()
 			status, seq := post(tt.path, names.Replace(tt.first), key)
 			if status/100 != 2 || seq == 0 {
 				t.Fatalf("%s: %d", tt.first, status)
 			}
-			post("/room/messages", `{"text":"another in between"}`, uuid.NewString())
+			post("/room/messages", `{"text":"another in between"}`, uuid.NewV4().String())
 			status, again := post(tt.path, names.Replace(body), `"`+key+`"`, "Chatnode-Device", "tablet")
 			if i < len(tt.same) && (status != http.StatusOK || again != seq) {
 				t.Errorf("%s and then %s: %d with seq %d, want the first answer, %d", tt.first, body, status, again, seq)

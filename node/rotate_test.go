@@ -11,8 +11,7 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
@@ -43,7 +42,7 @@ func startAppends(t *testing.T, all []*base) *appends {
 			tick := time.NewTicker(20 * time.Millisecond)
 			defer tick.Stop()
 			for ; ctx.Err() == nil; <-tick.C {
-				id := uuid.New()
+				id := uuid.NewV4()
 				cmd := fsm.Encode(nil, conv.Create{Conv: chat.ConvID(id.String()), Kind: chat.Group, Creator: "ann", Device: "d", ClientID: chat.ClientID(id)})
 				answer := make(chan error, 1)
 				p.router.Propose(id.String(), cmd, time.Now().Add(5*time.Second), func(r fsm.Result, err error) { answer <- errors.Join(err, r.Err("create")) })

@@ -15,8 +15,7 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/chatnode/chatnode/wire"
 )
@@ -30,7 +29,7 @@ func (t *trial) open(ctx context.Context, user, method, path string, body any) *
 		encoded, _ = json.Marshal(body) // the steps pass plain values
 	}
 	var res *http.Response
-	key, nodes := uuid.NewString(), t.cluster.URLs()
+	key, nodes := uuid.NewV4().String(), t.cluster.URLs()
 	t.await(func() error {
 		t.node++
 		r, err := http.NewRequestWithContext(ctx, method, nodes[t.node%len(nodes)]+path, bytes.NewReader(encoded))

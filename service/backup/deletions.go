@@ -8,8 +8,7 @@ import (
 	"fmt"
 	"math"
 	"time"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
@@ -304,7 +303,7 @@ type repeating struct {
 
 // applyAsApp applies a command with the application role. It fails if the restore point is below feature level 4.
 func (r *repeating) applyAsApp(id chat.ConvID, by chat.UserID, command func(chat.UserID, chat.ClientID) fsm.Command) (bool, error) {
-	return r.apply(conv.AsApp(id, command(by, chat.ClientID(uuid.New()))))
+	return r.apply(conv.AsApp(id, command(by, chat.ClientID(uuid.NewV4()))))
 }
 
 // deleter is the origin of a later entry that deleted something.
@@ -338,7 +337,7 @@ func (r *repeating) applyAs(
 	}
 	try := func(users []chat.UserID) (ok bool, err error) {
 		for i := 0; i < len(users) && !ok && err == nil; i++ {
-			ok, err = r.apply(command(users[i], chat.ClientID(uuid.New())))
+			ok, err = r.apply(command(users[i], chat.ClientID(uuid.NewV4())))
 		}
 		return ok, err
 	}

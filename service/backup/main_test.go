@@ -11,9 +11,9 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+	"uuid"
 
 	"filippo.io/age"
-	"github.com/google/uuid"
 	"go.uber.org/goleak"
 
 	"github.com/chatnode/chatnode/chat"
@@ -125,7 +125,7 @@ func (s *scene) reopen(o Options) {
 	s.Repository = open(s.t, s.dest, o)
 }
 
-func newID() chat.ClientID { return chat.ClientID(uuid.New()) }
+func newID() chat.ClientID { return chat.ClientID(uuid.NewV4()) }
 
 func (s *scene) pass(d time.Duration) { s.clock.Add(d.Milliseconds()) }
 

@@ -10,8 +10,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/testkit/wait"
@@ -32,7 +31,7 @@ func mustAs(t *testing.T, n *clustertest.Node, token, method, path, body string)
 	t.Helper()
 	r, err := http.NewRequestWithContext(t.Context(), method, n.URL()+path, strings.NewReader(body))
 	noError(t, err)
-	r.Header.Set("Idempotency-Key", uuid.NewString())
+	r.Header.Set("Idempotency-Key", uuid.NewV4().String())
 	if token != "" {
 		r.Header.Set("Authorization", "Bearer "+token)
 	}

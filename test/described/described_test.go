@@ -16,8 +16,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	"github.com/gorilla/websocket"
 
 	"github.com/chatnode/chatnode/auth"
@@ -80,7 +80,7 @@ func newWorld(t *testing.T) *world {
 	}
 	w := &world{T: t, transport: &conform.Transport{TB: t, Transport: new(http.Transport)}, vars: map[string]any{
 		"logo": base64.StdEncoding.EncodeToString(picture.Bytes()),
-		"site": site.URL, "png": picture.String(), "room": "conversations/room", "password": "correct horse battery", "uuid": uuid.NewString(),
+		"site": site.URL, "png": picture.String(), "room": "conversations/room", "password": "correct horse battery", "uuid": uuid.NewV4().String(),
 		"hash": strings.Repeat("ab", 32), "later": time.Now().Add(time.Hour).UnixMilli(), "scim": map[string]any{"token": strings.Repeat("scim", 12)},
 		"tls": strings.Replace(site.URL, "http", "https", 1), // deliveries fail; a push target only has to be stored
 	}}

@@ -15,8 +15,7 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/internal/testkit/conform"
@@ -161,7 +160,7 @@ func (w *world) prepare(m, headers []string) (r *http.Request, body string) {
 		path = "/v1/" + path
 	}
 	r = must(http.NewRequestWithContext(w.Context(), method, w.url+path, strings.NewReader(body)))
-	r.Header.Set("Idempotency-Key", uuid.NewString())
+	r.Header.Set("Idempotency-Key", uuid.NewV4().String())
 	if body != "" {
 		r.Header.Set("Content-Type", "application/json")
 	}

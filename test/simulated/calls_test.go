@@ -10,8 +10,7 @@ import (
 	"sync"
 	"testing"
 	"time"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/mono"
@@ -34,7 +33,7 @@ type joinRequest struct {
 }
 
 func joinOf(conv, user, device string, body object) joinRequest {
-	return joinRequest{conv: conv, user: user, device: device, key: uuid.NewString(), body: body}
+	return joinRequest{conv: conv, user: user, device: device, key: uuid.NewV4().String(), body: body}
 }
 
 // joined is the response to a joinRequest.

@@ -8,8 +8,7 @@ import (
 	"net/http"
 	"slices"
 	"time"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
@@ -75,7 +74,7 @@ func (c *cluster) try(to *sim.Machine, token, method, path, key string, body any
 // call repeats a request of a user while the cluster is unavailable. If to is nil, requests go to the serving nodes in turn.
 func (c *cluster) call(to *sim.Machine, user, method, path string, body, result any) {
 	c.t.Helper()
-	key := uuid.NewString()
+	key := uuid.NewV4().String()
 	c.until(method+" "+path, func() error {
 		status, response, err := c.try(c.orAny(to), token(user), method, path, key, body)
 		switch {

@@ -6,8 +6,7 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
@@ -103,7 +102,7 @@ func (s *sparse) exchange(within time.Duration, through ...*sim.Machine) {
 	for _, m := range through {
 		began, text := time.Now(), fmt.Sprint("message ", len(s.sent))
 		s.sent = append(s.sent, text)
-		status, body, err := s.try(m, token("ann"), "POST", "/v1/conversations/tea/messages", uuid.NewString(), object{"text": text})
+		status, body, err := s.try(m, token("ann"), "POST", "/v1/conversations/tea/messages", uuid.NewV4().String(), object{"text": text})
 		if err != nil || status/100 != 2 || time.Since(began) > within {
 			s.t.Fatalf("send through %s: status %d after %v, want success within %v: %s %v", m.ID(), status, time.Since(began), within, body, err)
 		}

@@ -9,8 +9,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
@@ -135,7 +134,7 @@ func testFilteredLists(t *testing.T, indexNodes int) {
 			for range 10 {
 				c.randomChange(rnd)
 				body := object{"data": object{"status": []string{"open", "closed"}[rnd.IntN(2)]}}
-				_, _, err := c.try(c.Nodes[0], token("bob"), "PATCH", fmt.Sprint("/v1/conversations/room", rnd.IntN(40)), uuid.NewString(), body)
+				_, _, err := c.try(c.Nodes[0], token("bob"), "PATCH", fmt.Sprint("/v1/conversations/room", rnd.IntN(40)), uuid.NewV4().String(), body)
 				check(t, err)
 			}
 			if round%6 == 5 {

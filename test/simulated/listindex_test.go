@@ -9,8 +9,7 @@ import (
 	"strconv"
 	"testing"
 	"time"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
@@ -128,7 +127,7 @@ func (c *cluster) randomChange(rnd *rand.Rand) {
 		{"bob", "DELETE", "/v1/conversations/" + fmt.Sprint("room", rnd.IntN(10)), nil},
 	}
 	r := requests[rnd.IntN(len(requests))]
-	status, response, err := c.try(c.Nodes[0], token(r.user), r.method, r.path, uuid.NewString(), r.body)
+	status, response, err := c.try(c.Nodes[0], token(r.user), r.method, r.path, uuid.NewV4().String(), r.body)
 	if err != nil || status >= 500 || status == 405 {
 		c.t.Fatalf("%s %s: %d %s %v", r.method, r.path, status, response, err)
 	}

@@ -6,8 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
@@ -79,7 +78,7 @@ func TestSearch(t *testing.T) {
 // TestOldChangeInAnotherOrder repeats a change of members that is more than a page back.
 func TestOldChangeInAnotherOrder(t *testing.T) {
 	simulate(t, sim.Config{Nodes: 1, Groups: 1}, func(t *testing.T, c *cluster) {
-		key, bob, cas := uuid.NewString(), object{"user": "bob", "role": "writer"}, object{"user": "cas", "role": "reader"}
+		key, bob, cas := uuid.NewV4().String(), object{"user": "bob", "role": "writer"}, object{"user": "cas", "role": "reader"}
 		change := func(changes ...object) {
 			t.Helper()
 			_, body, err := c.try(c.Nodes[0], token("ann"), "POST", "/v1/conversations/room/members", key, object{"changes": changes})

@@ -13,8 +13,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/chatnode/chatnode/internal/testkit/filescan"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
@@ -39,7 +38,7 @@ type answer struct {
 	body   []byte
 }
 
-func newID() string { return uuid.Must(uuid.NewV7()).String() }
+func newID() string { return uuid.NewV7().String() }
 
 // request takes headers as "Name: value".
 func (c caller) request(method, path string, body io.Reader, headers ...string) *http.Request {

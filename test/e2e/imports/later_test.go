@@ -12,9 +12,9 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+	"uuid"
 
 	"github.com/google/go-cmp/cmp"
-	"github.com/google/uuid"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
@@ -64,7 +64,7 @@ func (c cluster) change(t *testing.T, user chat.UserID, method, conv, text, suff
 		}
 	}
 	path := fmt.Sprintf("/v1/conversations/%s/messages/%d%s", conv, seq, suffix)
-	must(t, c.app.Do(t.Context(), backend.Request{Method: method, Path: path, Body: body, User: user, Key: uuid.NewString()}, nil))
+	must(t, c.app.Do(t.Context(), backend.Request{Method: method, Path: path, Body: body, User: user, Key: uuid.NewV4().String()}, nil))
 }
 
 func failure(_ chat.Ack, err error) error { return err }

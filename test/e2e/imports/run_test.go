@@ -10,8 +10,7 @@ import (
 	"net/url"
 	"strings"
 	"testing"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/chatnode/chatnode/client/backend"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
@@ -21,7 +20,7 @@ func TestDryRunPredictsTheImport(t *testing.T) {
 	t.Parallel()
 	c := connect(t, clustertest.Start(t, clustertest.Config{Nodes: 1, Groups: 1}))
 	must(t, c.app.Do(t.Context(), backend.Request{
-		Method: http.MethodPost, Path: "/v1/conversations", User: "zoe", Key: uuid.NewString(),
+		Method: http.MethodPost, Path: "/v1/conversations", User: "zoe", Key: uuid.NewV4().String(),
 		Body: map[string]string{"conv": "general", "kind": "channel"},
 	}, nil))
 	files := map[string]string{

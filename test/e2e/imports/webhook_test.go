@@ -7,8 +7,7 @@ import (
 	"net/http"
 	"strings"
 	"testing"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client/backend"
@@ -29,7 +28,7 @@ func TestWebhooksMentionImportedUsersByTheirSlackIDs(t *testing.T) {
 		"users.json": "[" + strings.Join(users, ",") + "]", "channels.json": `[{"id":"C1","name":"ops","members":["U1","W0"]}]`,
 	}))
 	var hook chat.IncomingWebhook
-	create := backend.Request{Method: http.MethodPost, Path: "/v1/conversations/ops/incoming", Body: object{"name": "Alerts"}, Key: uuid.NewString()}
+	create := backend.Request{Method: http.MethodPost, Path: "/v1/conversations/ops/incoming", Body: object{"name": "Alerts"}, Key: uuid.NewV4().String()}
 	must(t, c.app.Do(t.Context(), create, &hook))
 	must(t, c.app.Do(t.Context(), backend.Request{Method: http.MethodPost, Path: hook.Path, Body: object{"text": "<@U1> <@W0> <@W49> <@U2>"}}, nil))
 

@@ -12,8 +12,7 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
@@ -26,7 +25,7 @@ func unfinishedWork(t *testing.T, c *cluster) {
 	t.Helper()
 	const head, tail, expires = "the first half, ", "and the second", "Wd5kPz2cXn8rLq4VbJ7h"
 	stored, deleted, waiting := strings.Repeat("s", 200_000), strings.Repeat("d", 200_000), strings.Repeat("w", 200_000)
-	ann, file := c.dial("ann", c.front), uuid.NewString()
+	ann, file := c.dial("ann", c.front), uuid.NewV4().String()
 	group(c, ann, "attic")
 	sent := map[string]client.Message{}
 	share := func(content string) chat.Seq {

@@ -8,8 +8,7 @@ import (
 	"net/http"
 	"strings"
 	"testing"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/chatnode/chatnode/internal/testkit/fault/netlab"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
@@ -65,7 +64,7 @@ func (u *user) request(method, path, body string) string {
 		u.t.Fatal(err)
 	}
 	req.Header.Set("Origin", u.base)
-	req.Header.Set("Idempotency-Key", uuid.NewString())
+	req.Header.Set("Idempotency-Key", uuid.NewV4().String())
 	if u.token != "" {
 		req.Header.Set("Authorization", "Bearer "+u.token)
 	}

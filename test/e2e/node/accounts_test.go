@@ -13,8 +13,7 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
@@ -98,7 +97,7 @@ func (p *person) do(method string, n *clustertest.Node, path, body string, want 
 	if err != nil {
 		p.t.Fatal(err)
 	}
-	r.Header.Set("Idempotency-Key", uuid.NewString())
+	r.Header.Set("Idempotency-Key", uuid.NewV4().String())
 	if p.token != "" {
 		r.Header.Set("Authorization", "Bearer "+p.token)
 	}

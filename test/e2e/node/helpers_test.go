@@ -12,8 +12,7 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
@@ -87,11 +86,7 @@ func (r *room) must(method string, n func(try int) *clustertest.Node, path, user
 	r.t.Helper()
 	key := ""
 	if method != http.MethodGet {
-		id, err := uuid.NewV7()
-		if err != nil {
-			r.t.Fatal(err)
-		}
-		key = id.String()
+		key = uuid.NewV7().String()
 	}
 	try := 0
 	clustertest.Until(r.t, method+" "+path, func() error {

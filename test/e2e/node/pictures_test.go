@@ -13,8 +13,7 @@ import (
 	"net/http"
 	"strings"
 	"testing"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
@@ -38,7 +37,7 @@ func (r *room) picture(want int, method, path, user string, body []byte) (http.H
 		r.t.Fatal(err)
 	}
 	req.Header.Set("Authorization", "Bearer "+r.tokenOf(user))
-	req.Header.Set("Idempotency-Key", uuid.NewString())
+	req.Header.Set("Idempotency-Key", uuid.NewV4().String())
 	resp, err := r.http.Do(req)
 	if err != nil {
 		r.t.Fatal(err)

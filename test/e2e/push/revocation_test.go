@@ -16,8 +16,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	"github.com/gorilla/websocket"
 
 	"github.com/chatnode/chatnode/internal/mono"
@@ -168,7 +168,7 @@ func (c *revocationCluster) request(ctx context.Context, n *clustertest.Node, to
 		c.t.Fatal(err)
 	}
 	r.Close = true
-	r.Header.Set("Idempotency-Key", uuid.NewString())
+	r.Header.Set("Idempotency-Key", uuid.NewV4().String())
 	if token != "" {
 		r.Header.Set("Authorization", "Bearer "+token)
 	}
