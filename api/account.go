@@ -4,7 +4,7 @@ import (
 	"net/http"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/ratelimit"
+	"github.com/chatnode/chatnode/internal/net/ratelimit"
 	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/wire/twofactor"
 )

@@ -9,7 +9,7 @@ import (
 	"os"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/jsonbody"
+	"github.com/chatnode/chatnode/internal/net/jsonbody"
 )
 
 // read returns the request body, which must be UTF-8.

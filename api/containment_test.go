@@ -16,9 +16,9 @@ import (
 	"github.com/labstack/echo/v4"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/backlog"
-	"github.com/chatnode/chatnode/internal/connlimit"
 	"github.com/chatnode/chatnode/internal/contain"
+	"github.com/chatnode/chatnode/internal/net/backlog"
+	"github.com/chatnode/chatnode/internal/net/connlimit"
 	"github.com/chatnode/chatnode/internal/testkit/wait"
 	"github.com/chatnode/chatnode/service/liveview"
 	"github.com/chatnode/chatnode/service/session/sessiontest"

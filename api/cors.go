@@ -7,7 +7,7 @@ import (
 	"github.com/labstack/echo/v4"
 	"github.com/rs/cors"
 
-	"github.com/chatnode/chatnode/internal/origin"
+	"github.com/chatnode/chatnode/internal/net/origin"
 )
 
 // preflightMaxAge is how long a browser remembers that it may ask.

@@ -17,8 +17,8 @@ import (
 	"github.com/labstack/echo/v4"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/geotag"
-	"github.com/chatnode/chatnode/internal/sniff"
+	"github.com/chatnode/chatnode/internal/content/geotag"
+	"github.com/chatnode/chatnode/internal/content/sniff"
 	"github.com/chatnode/chatnode/service/files/gateway"
 )
 

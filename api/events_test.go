@@ -15,7 +15,7 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv"
-	"github.com/chatnode/chatnode/internal/origin"
+	"github.com/chatnode/chatnode/internal/net/origin"
 	"github.com/chatnode/chatnode/internal/testkit/conform"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
 )

@@ -13,7 +13,7 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
-	"github.com/chatnode/chatnode/internal/retryafter"
+	"github.com/chatnode/chatnode/internal/net/retryafter"
 	"github.com/chatnode/chatnode/service/authz"
 	"github.com/chatnode/chatnode/service/files"
 	"github.com/chatnode/chatnode/service/files/gateway"

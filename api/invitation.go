@@ -5,7 +5,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
-	"github.com/chatnode/chatnode/internal/geotag"
+	"github.com/chatnode/chatnode/internal/content/geotag"
 	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/shard/router"
 )

@@ -16,7 +16,7 @@ import (
 	"github.com/labstack/echo/v4"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/backlog"
+	"github.com/chatnode/chatnode/internal/net/backlog"
 )
 
 // slow is a client that takes its answer when it is let go on.

@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/backlog"
-	"github.com/chatnode/chatnode/internal/connlimit"
 	"github.com/chatnode/chatnode/internal/contain"
+	"github.com/chatnode/chatnode/internal/net/backlog"
+	"github.com/chatnode/chatnode/internal/net/connlimit"
 	"github.com/chatnode/chatnode/service/authz"
 	"github.com/chatnode/chatnode/service/liveview"
 	"github.com/chatnode/chatnode/service/queries"

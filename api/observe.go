@@ -9,7 +9,7 @@ import (
 	"github.com/labstack/echo/v4"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/trace"
+	"github.com/chatnode/chatnode/internal/ops/trace"
 )
 
 // Meter records metrics about client requests. It is called for every request, so it must be cheap.

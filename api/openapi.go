@@ -6,7 +6,7 @@ import (
 
 	"github.com/labstack/echo/v4"
 
-	"github.com/chatnode/chatnode/internal/httpgzip"
+	"github.com/chatnode/chatnode/internal/net/httpgzip"
 )
 
 //go:embed openapi.json

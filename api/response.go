@@ -9,8 +9,8 @@ import (
 
 	"github.com/labstack/echo/v4"
 
-	"github.com/chatnode/chatnode/internal/backlog"
-	"github.com/chatnode/chatnode/internal/connlimit"
+	"github.com/chatnode/chatnode/internal/net/backlog"
+	"github.com/chatnode/chatnode/internal/net/connlimit"
 )
 
 // limitWriting bounds the time and the memory that a response takes if its client does not read it. Each request on a connection gets a

@@ -32,7 +32,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/lru"
-	"github.com/chatnode/chatnode/internal/obs"
+	"github.com/chatnode/chatnode/internal/ops/obs"
 )
 
 // Limits and tolerances of token verification.

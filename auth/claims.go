@@ -11,7 +11,7 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/spelling"
+	"github.com/chatnode/chatnode/internal/ops/spelling"
 )
 
 // minted contains the claims of a token that this server issues.

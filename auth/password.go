@@ -12,7 +12,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/memlimit"
+	"github.com/chatnode/chatnode/internal/tuning/memlimit"
 )
 
 // The minimum length of a password in characters, and its maximum length in bytes.

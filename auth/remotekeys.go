@@ -17,8 +17,8 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/endpoint"
-	"github.com/chatnode/chatnode/internal/redact"
+	"github.com/chatnode/chatnode/internal/net/endpoint"
+	"github.com/chatnode/chatnode/internal/ops/redact"
 	"github.com/chatnode/chatnode/internal/wake"
 )
 

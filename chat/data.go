@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/chatnode/chatnode/internal/portablejson"
+	"github.com/chatnode/chatnode/internal/content/portablejson"
 )
 
 // Data is custom data: a JSON object that an application attaches to a message, a conversation or a profile. The server stores the

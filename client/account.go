@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/jsonapi"
+	"github.com/chatnode/chatnode/internal/net/jsonapi"
 	"github.com/chatnode/chatnode/internal/wake"
 )
 

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/jsonapi"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/net/jsonapi"
 )
 
 // dialPatienceMax caps the dial timeout, which doubles after each attempt that times out.

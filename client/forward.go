@@ -5,7 +5,7 @@ import (
 	"iter"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/markdown"
+	"github.com/chatnode/chatnode/internal/content/markdown"
 	"github.com/chatnode/chatnode/wire"
 )
 

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/chatnode/chatnode/internal/atomicfile"
-	"github.com/chatnode/chatnode/internal/disk"
+	"github.com/chatnode/chatnode/internal/fs/atomicfile"
+	"github.com/chatnode/chatnode/internal/fs/disk"
 )
 
 // KeyStore persists a device's state for private (end-to-end encrypted) conversations: its private keys, and the

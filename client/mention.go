@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/markdown"
-	"github.com/chatnode/chatnode/internal/mention"
+	"github.com/chatnode/chatnode/internal/content/markdown"
+	"github.com/chatnode/chatnode/internal/content/mention"
 )
 
 // Mention parsing. ts/src/mention.ts implements the same rules, and testdata/mentions.json tests both.

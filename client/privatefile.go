@@ -10,7 +10,7 @@ import (
 	"io"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/sniff"
+	"github.com/chatnode/chatnode/internal/content/sniff"
 	"github.com/chatnode/chatnode/sealed"
 )
 

@@ -7,7 +7,7 @@ import (
 	"sync"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/emoji"
+	"github.com/chatnode/chatnode/internal/content/emoji"
 	"github.com/chatnode/chatnode/wire"
 )
 

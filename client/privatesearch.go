@@ -9,8 +9,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/searchquery"
-	"github.com/chatnode/chatnode/internal/searchtext"
+	"github.com/chatnode/chatnode/internal/content/searchquery"
+	"github.com/chatnode/chatnode/internal/content/searchtext"
 	"github.com/chatnode/chatnode/wire"
 )
 

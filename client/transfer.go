@@ -18,9 +18,9 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/jsonapi"
 	"github.com/chatnode/chatnode/internal/mono"
-	"github.com/chatnode/chatnode/internal/stall"
+	"github.com/chatnode/chatnode/internal/net/jsonapi"
+	"github.com/chatnode/chatnode/internal/net/stall"
 )
 
 // Limits for file transfers.

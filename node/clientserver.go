@@ -14,9 +14,9 @@ import (
 
 	"github.com/chatnode/chatnode/api"
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/connlimit"
-	"github.com/chatnode/chatnode/internal/obs"
-	"github.com/chatnode/chatnode/internal/origin"
+	"github.com/chatnode/chatnode/internal/net/connlimit"
+	"github.com/chatnode/chatnode/internal/net/origin"
+	"github.com/chatnode/chatnode/internal/ops/obs"
 	"github.com/chatnode/chatnode/node/admin"
 	"github.com/chatnode/chatnode/node/frontends"
 	"github.com/chatnode/chatnode/node/metrics"

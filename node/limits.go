@@ -6,11 +6,11 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/backlog"
-	"github.com/chatnode/chatnode/internal/connlimit"
-	"github.com/chatnode/chatnode/internal/memlimit"
-	"github.com/chatnode/chatnode/internal/ratelimit"
-	"github.com/chatnode/chatnode/internal/safedial"
+	"github.com/chatnode/chatnode/internal/net/backlog"
+	"github.com/chatnode/chatnode/internal/net/connlimit"
+	"github.com/chatnode/chatnode/internal/net/ratelimit"
+	"github.com/chatnode/chatnode/internal/net/safedial"
+	"github.com/chatnode/chatnode/internal/tuning/memlimit"
 )
 
 // rates holds the process's rate limiters for users and IP addresses.

@@ -11,8 +11,8 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/connlimit"
-	"github.com/chatnode/chatnode/internal/network"
+	"github.com/chatnode/chatnode/internal/net/connlimit"
+	"github.com/chatnode/chatnode/internal/net/network"
 	"github.com/chatnode/chatnode/internal/permanent"
 	"github.com/chatnode/chatnode/node/fdbudget"
 	"github.com/chatnode/chatnode/shard/store"

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/internal/clustertime"
-	"github.com/chatnode/chatnode/internal/cpubudget"
-	"github.com/chatnode/chatnode/internal/network"
+	"github.com/chatnode/chatnode/internal/net/network"
+	"github.com/chatnode/chatnode/internal/tuning/cpubudget"
 	"github.com/chatnode/chatnode/shard/store"
 )
 

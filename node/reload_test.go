@@ -20,7 +20,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/chatnode/chatnode/internal/obs"
+	"github.com/chatnode/chatnode/internal/ops/obs"
 	"github.com/chatnode/chatnode/node/credentials"
 	"github.com/chatnode/chatnode/node/reload"
 )

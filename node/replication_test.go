@@ -6,7 +6,7 @@ import (
 	"net"
 	"testing"
 
-	"github.com/chatnode/chatnode/internal/network"
+	"github.com/chatnode/chatnode/internal/net/network"
 	"github.com/chatnode/chatnode/shard/store"
 )
 

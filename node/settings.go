@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/config"
-	"github.com/chatnode/chatnode/internal/redact"
+	"github.com/chatnode/chatnode/internal/ops/config"
+	"github.com/chatnode/chatnode/internal/ops/redact"
 )
 
 // shareable returns the settings with secrets hidden. It shows a string setting only if the setting has a command-line

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/chatnode/chatnode/internal/config"
+	"github.com/chatnode/chatnode/internal/ops/config"
 )
 
 // fill puts a text into every setting that takes one.

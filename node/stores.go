@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/memlimit"
 	"github.com/chatnode/chatnode/internal/mono"
-	"github.com/chatnode/chatnode/internal/uring"
+	"github.com/chatnode/chatnode/internal/tuning/memlimit"
+	"github.com/chatnode/chatnode/internal/tuning/uring"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/node/jobs"
 	"github.com/chatnode/chatnode/node/metrics"

@@ -63,7 +63,7 @@ classify() {
 		is_package "$owner" && check go "$owner" || check everything
 		[[ $file == *_test.go ]] || echo "changed $owner"
 		;;
-	./web/* | ./client/ts/* | ./internal/emoji/*) check javascript "${javascript_readers[@]}" ;;
+	./web/* | ./client/ts/* | ./internal/content/emoji/*) check javascript "${javascript_readers[@]}" ;;
 	./client/python/* | ./client/kotlin/* | ./client/dart/*) check ./internal/wiregen ./test/e2e/{examples,sdks,web} ;;
 	./site/*) check javascript ./test/e2e/site ;;
 	./docs/* | *.md) check "${manual_readers[@]}" ;;

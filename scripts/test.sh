@@ -47,7 +47,8 @@ no_race_packages=(./test/... ./bench/... ./fsm/... ./sealed ./web/bundle ./inter
 # The integration tier runs the race detector only on the concurrent core, and the extended tier on the other concurrent packages. The tests
 # of ./node run whole nodes, so they also find many races in those.
 core_packages=(
-	./{api,client/...,node,ws} ./internal/{connlimit,cpubudget,lru,network,ratelimit,readcache,rtt,stall,uring,wake} ./node/{health,membership,peer}
+	./{api,client/...,node,ws} ./node/{health,membership,peer}
+	./internal/{lru,readcache,wake} ./internal/net/{backlog,connlimit,network,ratelimit,rtt,stall} ./internal/tuning/{cpubudget,uring}
 	./service/{convlist,fanout,overload,presence,queries,session,subscription,writes} ./shard/{leaderjob,raftgroup/...,router}
 )
 # These packages have slow randomized tests. CI runs their short tests, which use few seeds. The extended tier repeats those with the race

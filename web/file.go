@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/httpgzip"
+	"github.com/chatnode/chatnode/internal/net/httpgzip"
 )
 
 const gzipLeast = 512 // smallest file to compress, in bytes; gzip gains nothing below it

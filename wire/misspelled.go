@@ -3,7 +3,7 @@ package wire
 import (
 	"slices"
 
-	"github.com/chatnode/chatnode/internal/spelling"
+	"github.com/chatnode/chatnode/internal/ops/spelling"
 )
 
 // riskyFields are the optional fields whose absence grants more access, removes something or selects everything. Unknown fields are

@@ -4,7 +4,7 @@ import (
 	_ "embed" // the document is part of the program
 	"net/http"
 
-	"github.com/chatnode/chatnode/internal/httpgzip"
+	"github.com/chatnode/chatnode/internal/net/httpgzip"
 )
 
 //go:embed asyncapi.json

@@ -6,7 +6,7 @@ import (
 	"runtime"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/memlimit"
+	"github.com/chatnode/chatnode/internal/tuning/memlimit"
 	"github.com/chatnode/chatnode/wire"
 )
 

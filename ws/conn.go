@@ -10,10 +10,10 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/backlog"
-	"github.com/chatnode/chatnode/internal/connlimit"
 	"github.com/chatnode/chatnode/internal/mono"
-	"github.com/chatnode/chatnode/internal/rawio"
+	"github.com/chatnode/chatnode/internal/net/backlog"
+	"github.com/chatnode/chatnode/internal/net/connlimit"
+	"github.com/chatnode/chatnode/internal/tuning/rawio"
 )
 
 // conn is the connection below melody. It reads ahead with shared buffers, so

@@ -15,10 +15,10 @@ import (
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/backlog"
 	"github.com/chatnode/chatnode/internal/contain"
 	"github.com/chatnode/chatnode/internal/mono"
-	"github.com/chatnode/chatnode/internal/stack"
+	"github.com/chatnode/chatnode/internal/net/backlog"
+	"github.com/chatnode/chatnode/internal/tuning/stack"
 	"github.com/chatnode/chatnode/service/authz"
 	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/wire"

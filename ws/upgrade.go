@@ -12,7 +12,7 @@ import (
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/connlimit"
+	"github.com/chatnode/chatnode/internal/net/connlimit"
 	"github.com/chatnode/chatnode/wire"
 )
 

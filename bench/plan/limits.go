@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"math"
 
-	"github.com/chatnode/chatnode/internal/memlimit"
+	"github.com/chatnode/chatnode/internal/tuning/memlimit"
 )
 
 // The limits of the product.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client/backend"
-	"github.com/chatnode/chatnode/internal/webhooksig"
+	"github.com/chatnode/chatnode/internal/net/webhooksig"
 )
 
 func TestVerifyWebhook(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/humanize"
+	"github.com/chatnode/chatnode/internal/ops/humanize"
 )
 
 const webhooksPath = "/v1/admin/webhooks"

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/chatnode/chatnode/internal/geotag"
+	"github.com/chatnode/chatnode/internal/content/geotag"
 )
 
 // Location is the outcome of [WithoutLocation].

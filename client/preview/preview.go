@@ -24,7 +24,7 @@ import (
 	_ "golang.org/x/image/webp" // for image.Decode
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/sniff"
+	"github.com/chatnode/chatnode/internal/content/sniff"
 )
 
 // Decoding limits. They protect against decompression bombs: a file of a few kilobytes can declare gigabytes of

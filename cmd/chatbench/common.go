@@ -22,8 +22,8 @@ import (
 	"github.com/chatnode/chatnode/bench"
 	"github.com/chatnode/chatnode/bench/target"
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/textfile"
-	"github.com/chatnode/chatnode/internal/units"
+	"github.com/chatnode/chatnode/internal/fs/textfile"
+	"github.com/chatnode/chatnode/internal/ops/units"
 )
 
 // common are the flags of every workload.

@@ -15,7 +15,7 @@ import (
 
 	"github.com/chatnode/chatnode/bench/exportgen"
 	"github.com/chatnode/chatnode/bench/target"
-	"github.com/chatnode/chatnode/internal/humanize"
+	"github.com/chatnode/chatnode/internal/ops/humanize"
 )
 
 // importResult is the outcome of chatbench import.

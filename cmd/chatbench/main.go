@@ -7,7 +7,7 @@ import (
 	"os/signal"
 	"syscall"
 
-	"github.com/chatnode/chatnode/internal/hugepage"
+	"github.com/chatnode/chatnode/internal/tuning/hugepage"
 )
 
 func main() {

@@ -15,7 +15,7 @@ import (
 	"github.com/chatnode/chatnode/bench"
 	"github.com/chatnode/chatnode/bench/compare"
 	"github.com/chatnode/chatnode/bench/plan"
-	"github.com/chatnode/chatnode/internal/textfile"
+	"github.com/chatnode/chatnode/internal/fs/textfile"
 )
 
 func (a *app) planCommand() *cobra.Command {

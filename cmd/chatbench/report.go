@@ -14,9 +14,9 @@ import (
 
 	"github.com/chatnode/chatnode/bench"
 	"github.com/chatnode/chatnode/bench/report"
-	"github.com/chatnode/chatnode/internal/atomicfile"
-	"github.com/chatnode/chatnode/internal/disk"
-	"github.com/chatnode/chatnode/internal/textfile"
+	"github.com/chatnode/chatnode/internal/fs/atomicfile"
+	"github.com/chatnode/chatnode/internal/fs/disk"
+	"github.com/chatnode/chatnode/internal/fs/textfile"
 )
 
 const defaultReport = "report.html"

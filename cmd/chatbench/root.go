@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/chatnode/chatnode/internal/units"
+	"github.com/chatnode/chatnode/internal/ops/units"
 )
 
 // Exit codes.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/server"
-	"github.com/chatnode/chatnode/internal/units"
+	"github.com/chatnode/chatnode/internal/ops/units"
 )
 
 // setHelp adds the topics of flags to the help, and fits that of root on one screen.

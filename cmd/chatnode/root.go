@@ -14,7 +14,7 @@ import (
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/server"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/user"
-	"github.com/chatnode/chatnode/internal/units"
+	"github.com/chatnode/chatnode/internal/ops/units"
 )
 
 // run executes one command line and returns the exit status.

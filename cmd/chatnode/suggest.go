@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
-	"github.com/chatnode/chatnode/internal/spelling"
+	"github.com/chatnode/chatnode/internal/ops/spelling"
 )
 
 const (

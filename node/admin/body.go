@@ -8,7 +8,7 @@ import (
 	"net/http"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/jsonbody"
+	"github.com/chatnode/chatnode/internal/net/jsonbody"
 )
 
 const (

@@ -15,7 +15,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/mono"
-	"github.com/chatnode/chatnode/internal/redact"
+	"github.com/chatnode/chatnode/internal/ops/redact"
 	"github.com/chatnode/chatnode/shard"
 )
 

@@ -6,7 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/jsonapi"
+	"github.com/chatnode/chatnode/internal/net/jsonapi"
 	"github.com/chatnode/chatnode/node/admin"
 	"github.com/chatnode/chatnode/node/admin/admintest"
 )

@@ -8,7 +8,7 @@ import (
 	"github.com/chatnode/chatnode/api"
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/ratelimit"
+	"github.com/chatnode/chatnode/internal/net/ratelimit"
 	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/service/authz"
 	"github.com/chatnode/chatnode/shard"

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/chatnode/chatnode/auth"
-	"github.com/chatnode/chatnode/internal/disk"
+	"github.com/chatnode/chatnode/internal/fs/disk"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/shard/store"
 )

@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/disk"
+	"github.com/chatnode/chatnode/internal/fs/disk"
 	"github.com/chatnode/chatnode/internal/permanent"
 	"github.com/chatnode/chatnode/service/files"
 	"github.com/chatnode/chatnode/shard/store"

@@ -7,7 +7,7 @@ import (
 	"io/fs"
 
 	"github.com/chatnode/chatnode/internal/clustertime"
-	"github.com/chatnode/chatnode/internal/disk"
+	"github.com/chatnode/chatnode/internal/fs/disk"
 	"github.com/chatnode/chatnode/shard/store"
 )
 

@@ -6,7 +6,7 @@ import (
 	"io/fs"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/disk"
+	"github.com/chatnode/chatnode/internal/fs/disk"
 	"github.com/chatnode/chatnode/node/frontends"
 	"github.com/chatnode/chatnode/shard/store"
 )

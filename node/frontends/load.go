@@ -4,7 +4,7 @@ import (
 	"runtime"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/cputime"
+	"github.com/chatnode/chatnode/internal/tuning/cputime"
 )
 
 // Processors measures the CPU utilization of this process.

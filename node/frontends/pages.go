@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/internal/mono"
-	"github.com/chatnode/chatnode/internal/origin"
-	"github.com/chatnode/chatnode/internal/rtt"
+	"github.com/chatnode/chatnode/internal/net/origin"
+	"github.com/chatnode/chatnode/internal/net/rtt"
 )
 
 // pageWait is how long a request for the web client waits for an updated list of front-ends.

@@ -11,7 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/origin"
+	"github.com/chatnode/chatnode/internal/net/origin"
 	"github.com/chatnode/chatnode/shard"
 )
 

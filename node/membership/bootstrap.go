@@ -12,7 +12,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/meta"
 	"github.com/chatnode/chatnode/internal/clustertime"
-	"github.com/chatnode/chatnode/internal/network"
+	"github.com/chatnode/chatnode/internal/net/network"
 	"github.com/chatnode/chatnode/internal/permanent"
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/node/datadir"

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/chatnode/chatnode/internal/net/stall"
 	"github.com/chatnode/chatnode/internal/permanent"
-	"github.com/chatnode/chatnode/internal/stall"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
 )

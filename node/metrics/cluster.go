@@ -6,7 +6,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/chatnode/chatnode/internal/rtt"
+	"github.com/chatnode/chatnode/internal/net/rtt"
 	"github.com/chatnode/chatnode/node/admin"
 	"github.com/chatnode/chatnode/node/peer"
 	"github.com/chatnode/chatnode/shard"

@@ -10,7 +10,7 @@ import (
 	"google.golang.org/grpc/peer"
 	"google.golang.org/grpc/status"
 
-	"github.com/chatnode/chatnode/internal/connlimit"
+	"github.com/chatnode/chatnode/internal/net/connlimit"
 )
 
 // connections is a gRPC credentials implementation that exposes the underlying connection to handlers. TLS, if used, is

@@ -14,7 +14,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/stall"
+	"github.com/chatnode/chatnode/internal/net/stall"
 	"github.com/chatnode/chatnode/shard"
 )
 

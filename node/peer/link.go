@@ -9,7 +9,7 @@ import (
 
 	"github.com/chatnode/chatnode/internal/backoff"
 	"github.com/chatnode/chatnode/internal/mono"
-	"github.com/chatnode/chatnode/internal/rtt"
+	"github.com/chatnode/chatnode/internal/net/rtt"
 	"github.com/chatnode/chatnode/shard"
 )
 

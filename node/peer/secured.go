@@ -10,7 +10,7 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/chatnode/chatnode/internal/rawio"
+	"github.com/chatnode/chatnode/internal/tuning/rawio"
 )
 
 // Buffer sizes. Package crypto/tls makes one system call for each TLS record, and each call may wake the receiver.

@@ -11,8 +11,8 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/mono"
-	"github.com/chatnode/chatnode/internal/rtt"
-	"github.com/chatnode/chatnode/internal/trace"
+	"github.com/chatnode/chatnode/internal/net/rtt"
+	"github.com/chatnode/chatnode/internal/ops/trace"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
 )

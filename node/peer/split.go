@@ -11,8 +11,8 @@ import (
 
 	"github.com/chatnode/chatnode/internal/backoff"
 	"github.com/chatnode/chatnode/internal/mono"
-	"github.com/chatnode/chatnode/internal/network"
-	"github.com/chatnode/chatnode/internal/rawio"
+	"github.com/chatnode/chatnode/internal/net/network"
+	"github.com/chatnode/chatnode/internal/tuning/rawio"
 	"github.com/chatnode/chatnode/shard"
 )
 

@@ -1,7 +1,7 @@
 package peer
 
 import (
-	"github.com/chatnode/chatnode/internal/trace"
+	"github.com/chatnode/chatnode/internal/ops/trace"
 )
 
 // traceBytesMax limits the size of the stream message that carries a trace context. A W3C traceparent value has 55

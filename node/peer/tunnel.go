@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/network"
+	"github.com/chatnode/chatnode/internal/net/network"
 	"github.com/chatnode/chatnode/shard"
 )
 

@@ -8,7 +8,7 @@ import (
 	"io"
 	"net"
 
-	"github.com/chatnode/chatnode/internal/network"
+	"github.com/chatnode/chatnode/internal/net/network"
 	"github.com/chatnode/chatnode/node/peer/certs"
 )
 

@@ -11,8 +11,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/connlimit"
-	"github.com/chatnode/chatnode/internal/network"
+	"github.com/chatnode/chatnode/internal/net/connlimit"
+	"github.com/chatnode/chatnode/internal/net/network"
 )
 
 // Nodes that have not joined or created a cluster have no certificates yet. They probe each other over plain TCP with

@@ -13,9 +13,9 @@ import (
 	"golang.org/x/sync/semaphore"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/disk"
-	"github.com/chatnode/chatnode/internal/humanize"
-	"github.com/chatnode/chatnode/internal/memlimit"
+	"github.com/chatnode/chatnode/internal/fs/disk"
+	"github.com/chatnode/chatnode/internal/ops/humanize"
+	"github.com/chatnode/chatnode/internal/tuning/memlimit"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/node/fdbudget"
 	"github.com/chatnode/chatnode/service/backup"

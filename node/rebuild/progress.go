@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/humanize"
+	"github.com/chatnode/chatnode/internal/ops/humanize"
 	"github.com/chatnode/chatnode/shard"
 )
 

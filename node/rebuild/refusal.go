@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/network"
+	"github.com/chatnode/chatnode/internal/net/network"
 )
 
 // Consent lists the risks that the operator has accepted for a recovery.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/verify"
-	"github.com/chatnode/chatnode/internal/humanize"
+	"github.com/chatnode/chatnode/internal/ops/humanize"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/service/backup"
 	"github.com/chatnode/chatnode/shard"

@@ -12,8 +12,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/stall"
-	"github.com/chatnode/chatnode/internal/textfile"
+	"github.com/chatnode/chatnode/internal/fs/textfile"
+	"github.com/chatnode/chatnode/internal/net/stall"
 	"github.com/chatnode/chatnode/internal/wake"
 )
 

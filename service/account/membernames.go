@@ -13,7 +13,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/user"
-	"github.com/chatnode/chatnode/internal/searchtext"
+	"github.com/chatnode/chatnode/internal/content/searchtext"
 )
 
 const (

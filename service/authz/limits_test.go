@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/auth"
-	"github.com/chatnode/chatnode/internal/ratelimit"
+	"github.com/chatnode/chatnode/internal/net/ratelimit"
 )
 
 // An assistant answers all visitors as one user, so the limit on visitors must not count its writes.

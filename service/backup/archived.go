@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/chatnode/chatnode/internal/s3"
+	"github.com/chatnode/chatnode/internal/net/s3"
 )
 
 // archivedError is the [damageError] of an object that a bucket has moved to an archive. The object is probably intact, and a restore

@@ -14,7 +14,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/chatnode/chatnode/internal/disk"
+	"github.com/chatnode/chatnode/internal/fs/disk"
 )
 
 const (

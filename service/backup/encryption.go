@@ -14,7 +14,7 @@ import (
 	"filippo.io/age"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/textfile"
+	"github.com/chatnode/chatnode/internal/fs/textfile"
 )
 
 // Recipients are the age public keys for which a backup is encrypted. Any one of the matching secret keys can decrypt it.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/mono"
-	"github.com/chatnode/chatnode/internal/s3"
+	"github.com/chatnode/chatnode/internal/net/s3"
 	"github.com/chatnode/chatnode/shard/store"
 )
 

@@ -23,7 +23,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/verify"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/internal/backoff"
-	"github.com/chatnode/chatnode/internal/s3/s3test"
+	"github.com/chatnode/chatnode/internal/net/s3/s3test"
 	"github.com/chatnode/chatnode/service/backup/backuptest"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"

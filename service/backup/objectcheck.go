@@ -11,7 +11,7 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/chatnode/chatnode/internal/s3"
+	"github.com/chatnode/chatnode/internal/net/s3"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/memlimit"
+	"github.com/chatnode/chatnode/internal/tuning/memlimit"
 	"github.com/chatnode/chatnode/shard"
 )
 

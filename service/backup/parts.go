@@ -8,7 +8,7 @@ import (
 	"io"
 	"slices"
 
-	"github.com/chatnode/chatnode/internal/memlimit"
+	"github.com/chatnode/chatnode/internal/tuning/memlimit"
 )
 
 func hexSum(b []byte) string {

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/ratelimit"
+	"github.com/chatnode/chatnode/internal/net/ratelimit"
 )
 
 // Parameters of the adaptive rate.

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/humanize"
-	"github.com/chatnode/chatnode/internal/s3"
+	"github.com/chatnode/chatnode/internal/net/s3"
+	"github.com/chatnode/chatnode/internal/ops/humanize"
 )
 
 // A bucket with Object Lock starts the retention of an object when the object is written, so that of everything that a backup needs from

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/s3/s3test"
+	"github.com/chatnode/chatnode/internal/net/s3/s3test"
 )
 
 // lockedBucket adds the default retention of Object Lock to an S3 server.

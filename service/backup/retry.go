@@ -7,8 +7,8 @@ import (
 	"sync"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/humanize"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/ops/humanize"
 	"github.com/chatnode/chatnode/shard/store"
 	"github.com/chatnode/chatnode/wire"
 )

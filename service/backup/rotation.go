@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/humanize"
+	"github.com/chatnode/chatnode/internal/ops/humanize"
 	"github.com/chatnode/chatnode/service/backup/tail"
 )
 

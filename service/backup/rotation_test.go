@@ -17,7 +17,7 @@ import (
 	"filippo.io/age"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/s3/s3test"
+	"github.com/chatnode/chatnode/internal/net/s3/s3test"
 	"github.com/chatnode/chatnode/service/backup/backuptest"
 	"github.com/chatnode/chatnode/service/backup/tail"
 )

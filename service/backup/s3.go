@@ -12,9 +12,9 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/backoff"
-	"github.com/chatnode/chatnode/internal/humanize"
 	"github.com/chatnode/chatnode/internal/mono"
-	"github.com/chatnode/chatnode/internal/s3"
+	"github.com/chatnode/chatnode/internal/net/s3"
+	"github.com/chatnode/chatnode/internal/ops/humanize"
 )
 
 // s3TriesMax is the number of attempts per S3 request. It is enough to survive at least 50 seconds of errors.

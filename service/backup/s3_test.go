@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/s3/s3test"
+	"github.com/chatnode/chatnode/internal/net/s3/s3test"
 )
 
 func TestRejectedFileDoesNotStopBackups(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 	"os"
 	"sync"
 
-	"github.com/chatnode/chatnode/internal/humanize"
+	"github.com/chatnode/chatnode/internal/ops/humanize"
 )
 
 // defaultBatchFiles is the number of attachments that a list of them holds in memory. The rest is in temporary files, so that no command

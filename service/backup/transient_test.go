@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/s3/s3test"
+	"github.com/chatnode/chatnode/internal/net/s3/s3test"
 )
 
 // A bucket fails every request for 45 seconds. With the default delays, a request outlasts that, and ends before a node closes its stream.

@@ -7,8 +7,8 @@ import (
 	"io/fs"
 	"syscall"
 
-	"github.com/chatnode/chatnode/internal/humanize"
-	"github.com/chatnode/chatnode/internal/s3"
+	"github.com/chatnode/chatnode/internal/net/s3"
+	"github.com/chatnode/chatnode/internal/ops/humanize"
 )
 
 // unreadableAsDamage is the backend of a restore. It reports an object as damaged if that one object cannot be read, for example because of a

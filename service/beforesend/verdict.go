@@ -7,7 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/jsonbody"
+	"github.com/chatnode/chatnode/internal/net/jsonbody"
 	"github.com/chatnode/chatnode/service/writes"
 )
 

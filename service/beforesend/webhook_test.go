@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/endpoint"
-	"github.com/chatnode/chatnode/internal/webhooksig"
+	"github.com/chatnode/chatnode/internal/net/endpoint"
+	"github.com/chatnode/chatnode/internal/net/webhooksig"
 	"github.com/chatnode/chatnode/service/writes"
 )
 

@@ -14,7 +14,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
-	"github.com/chatnode/chatnode/internal/network"
+	"github.com/chatnode/chatnode/internal/net/network"
 	"github.com/chatnode/chatnode/service/calls/media"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"

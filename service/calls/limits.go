@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/ratelimit"
-	"github.com/chatnode/chatnode/internal/retryafter"
+	"github.com/chatnode/chatnode/internal/net/ratelimit"
+	"github.com/chatnode/chatnode/internal/net/retryafter"
 )
 
 // These limits keep one user from taking a server's capacity, or from ringing others without end. Each server applies them separately.

@@ -10,7 +10,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
-	"github.com/chatnode/chatnode/internal/retryafter"
+	"github.com/chatnode/chatnode/internal/net/retryafter"
 	"github.com/chatnode/chatnode/service/calls/media"
 	"github.com/chatnode/chatnode/shard/router"
 )

@@ -10,8 +10,8 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/internal/content/textindex"
 	"github.com/chatnode/chatnode/internal/flat"
-	"github.com/chatnode/chatnode/internal/textindex"
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/shard"
 )

@@ -10,7 +10,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/listindex"
 	"github.com/chatnode/chatnode/internal/flat"
-	"github.com/chatnode/chatnode/internal/rtt"
+	"github.com/chatnode/chatnode/internal/net/rtt"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/ratelimit"
+	"github.com/chatnode/chatnode/internal/net/ratelimit"
 	"github.com/chatnode/chatnode/internal/sabotage"
 	"github.com/chatnode/chatnode/service/fanout"
 	"github.com/chatnode/chatnode/shard"

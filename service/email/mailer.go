@@ -29,8 +29,8 @@ import (
 
 	"github.com/chatnode/chatnode/auth/secretfile"
 	"github.com/chatnode/chatnode/internal/clustertime"
-	"github.com/chatnode/chatnode/internal/network"
-	"github.com/chatnode/chatnode/internal/stall"
+	"github.com/chatnode/chatnode/internal/net/network"
+	"github.com/chatnode/chatnode/internal/net/stall"
 )
 
 const (

@@ -18,7 +18,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/chatnode/chatnode/internal/config"
+	"github.com/chatnode/chatnode/internal/ops/config"
 	"github.com/chatnode/chatnode/service/email"
 	"github.com/chatnode/chatnode/service/email/emailtest"
 )

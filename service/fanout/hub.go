@@ -9,8 +9,8 @@ import (
 	"golang.org/x/sync/semaphore"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/cpubudget"
-	"github.com/chatnode/chatnode/internal/rtt"
+	"github.com/chatnode/chatnode/internal/net/rtt"
+	"github.com/chatnode/chatnode/internal/tuning/cpubudget"
 )
 
 // Config holds the limits of a hub. Start from [DefaultConfig].

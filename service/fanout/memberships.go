@@ -5,7 +5,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/chatnode/chatnode/internal/memlimit"
+	"github.com/chatnode/chatnode/internal/tuning/memlimit"
 	"github.com/chatnode/chatnode/shard"
 )
 

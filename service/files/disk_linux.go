@@ -5,7 +5,7 @@ import (
 	"os"
 	"syscall"
 
-	"github.com/chatnode/chatnode/internal/disk"
+	"github.com/chatnode/chatnode/internal/fs/disk"
 )
 
 func openDirect(file disk.File) (disk.File, error) {

@@ -5,7 +5,7 @@ package files
 import (
 	"errors"
 
-	"github.com/chatnode/chatnode/internal/disk"
+	"github.com/chatnode/chatnode/internal/fs/disk"
 )
 
 func openDirect(disk.File) (disk.File, error) { return nil, errors.ErrUnsupported }

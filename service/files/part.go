@@ -12,8 +12,8 @@ import (
 	"unsafe"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/disk"
-	"github.com/chatnode/chatnode/internal/sniff"
+	"github.com/chatnode/chatnode/internal/content/sniff"
+	"github.com/chatnode/chatnode/internal/fs/disk"
 )
 
 // Writer appends to an upload on one node. It is not safe for concurrent use.

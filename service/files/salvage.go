@@ -6,7 +6,7 @@ import (
 	"io/fs"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/disk"
+	"github.com/chatnode/chatnode/internal/fs/disk"
 )
 
 // Salvage opens an intact copy in the attachment directory of a stopped node, without modifying the directory. The copy may still

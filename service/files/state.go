@@ -8,8 +8,8 @@ import (
 	"hash/crc32"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/content/sniff"
 	"github.com/chatnode/chatnode/internal/flat"
-	"github.com/chatnode/chatnode/internal/sniff"
 )
 
 // Checkpoint is an upload checkpoint: an offset and the SHA-256 state at that offset. Equal checkpoints imply equal content up to the

@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/disk"
+	"github.com/chatnode/chatnode/internal/fs/disk"
 )
 
 const opRead = "read file"

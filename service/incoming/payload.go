@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/slackmsg"
+	"github.com/chatnode/chatnode/internal/content/slackmsg"
 )
 
 // Errors that have their own names in Slack's API.

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/slackmsg"
+	"github.com/chatnode/chatnode/internal/content/slackmsg"
 )
 
 const form = "application/x-www-form-urlencoded"

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/safedial"
+	"github.com/chatnode/chatnode/internal/net/safedial"
 )
 
 const (

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/ratelimit"
-	"github.com/chatnode/chatnode/internal/safedial"
+	"github.com/chatnode/chatnode/internal/net/ratelimit"
+	"github.com/chatnode/chatnode/internal/net/safedial"
 )
 
 const (

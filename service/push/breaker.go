@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/obs"
+	"github.com/chatnode/chatnode/internal/ops/obs"
 )
 
 const (

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/chatnode/chatnode/internal/safedial"
+	"github.com/chatnode/chatnode/internal/net/safedial"
 )
 
 // Config holds the settings under "push".

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/cpubudget"
+	"github.com/chatnode/chatnode/internal/tuning/cpubudget"
 	"github.com/chatnode/chatnode/shard"
 )
 

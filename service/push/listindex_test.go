@@ -10,7 +10,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
-	"github.com/chatnode/chatnode/internal/attention"
+	"github.com/chatnode/chatnode/internal/content/attention"
 	"github.com/chatnode/chatnode/shard"
 )
 

@@ -10,7 +10,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/clustertime"
-	"github.com/chatnode/chatnode/internal/cpubudget"
+	"github.com/chatnode/chatnode/internal/tuning/cpubudget"
 	"github.com/chatnode/chatnode/shard"
 )
 

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/cpubudget"
-	"github.com/chatnode/chatnode/internal/retryafter"
+	"github.com/chatnode/chatnode/internal/net/retryafter"
+	"github.com/chatnode/chatnode/internal/tuning/cpubudget"
 )
 
 const (

@@ -17,7 +17,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/internal/clustertime"
-	"github.com/chatnode/chatnode/internal/rtt"
+	"github.com/chatnode/chatnode/internal/net/rtt"
 	"github.com/chatnode/chatnode/service/scheduler"
 	"github.com/chatnode/chatnode/service/writes"
 	"github.com/chatnode/chatnode/shard"

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/fsm/conv/reads"
-	"github.com/chatnode/chatnode/internal/memlimit"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/tuning/memlimit"
 	"github.com/chatnode/chatnode/shard"
 )
 

@@ -9,7 +9,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
-	"github.com/chatnode/chatnode/internal/searchtext"
+	"github.com/chatnode/chatnode/internal/content/searchtext"
 	"github.com/chatnode/chatnode/shard"
 )
 

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"unicode/utf8"
 
-	"github.com/chatnode/chatnode/internal/searchquery"
-	"github.com/chatnode/chatnode/internal/searchtext"
+	"github.com/chatnode/chatnode/internal/content/searchquery"
+	"github.com/chatnode/chatnode/internal/content/searchtext"
 )
 
 // Terms are the conditions that a message must satisfy to be a hit.

@@ -10,7 +10,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
-	"github.com/chatnode/chatnode/internal/searchquery"
+	"github.com/chatnode/chatnode/internal/content/searchquery"
 )
 
 // FuzzOperators checks that a query reaches other nodes unchanged, and that its index lookups never rule out a message that matches.

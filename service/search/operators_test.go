@@ -8,7 +8,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
-	"github.com/chatnode/chatnode/internal/searchquery"
+	"github.com/chatnode/chatnode/internal/content/searchquery"
 	"github.com/chatnode/chatnode/service/search"
 )
 

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/chatnode/chatnode/fsm/conv/reads"
-	"github.com/chatnode/chatnode/internal/searchquery"
-	"github.com/chatnode/chatnode/internal/searchtext"
+	"github.com/chatnode/chatnode/internal/content/searchquery"
+	"github.com/chatnode/chatnode/internal/content/searchtext"
 )
 
 // A posting records that a message in a block contains a word at some position. Its layout is the word's [term] ‖ the message's

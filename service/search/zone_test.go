@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/searchquery"
+	"github.com/chatnode/chatnode/internal/content/searchquery"
 )
 
 func TestZones(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 
 	"github.com/chatnode/chatnode/fsm/late"
 	"github.com/chatnode/chatnode/internal/contain"
-	"github.com/chatnode/chatnode/internal/retryafter"
+	"github.com/chatnode/chatnode/internal/net/retryafter"
 	"github.com/chatnode/chatnode/service/writes"
 	"github.com/chatnode/chatnode/wire"
 )

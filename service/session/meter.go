@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/trace"
+	"github.com/chatnode/chatnode/internal/ops/trace"
 	"github.com/chatnode/chatnode/wire"
 )
 

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/cpubudget"
+	"github.com/chatnode/chatnode/internal/tuning/cpubudget"
 	"github.com/chatnode/chatnode/service/queries"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
 	"github.com/chatnode/chatnode/wire"

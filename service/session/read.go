@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/retryafter"
+	"github.com/chatnode/chatnode/internal/net/retryafter"
 	"github.com/chatnode/chatnode/service/queries"
 	"github.com/chatnode/chatnode/wire"
 )

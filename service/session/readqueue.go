@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/internal/contain"
-	"github.com/chatnode/chatnode/internal/stack"
+	"github.com/chatnode/chatnode/internal/tuning/stack"
 )
 
 // readQueue holds pending reads, of which only a few run concurrently. Each kind of read has its own queue, so that one

@@ -10,7 +10,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/contain"
 	"github.com/chatnode/chatnode/internal/mono"
-	"github.com/chatnode/chatnode/internal/stack"
+	"github.com/chatnode/chatnode/internal/tuning/stack"
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/service/presence"
 	"github.com/chatnode/chatnode/shard/router"

@@ -11,8 +11,8 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/changes"
 	"github.com/chatnode/chatnode/fsm/webhook"
-	"github.com/chatnode/chatnode/internal/endpoint"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/net/endpoint"
 	"github.com/chatnode/chatnode/service/changestream"
 	"github.com/chatnode/chatnode/shard"
 )

@@ -9,9 +9,9 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/backoff"
-	"github.com/chatnode/chatnode/internal/endpoint"
-	"github.com/chatnode/chatnode/internal/humanize"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/net/endpoint"
+	"github.com/chatnode/chatnode/internal/ops/humanize"
 	"github.com/chatnode/chatnode/service/changestream"
 	"github.com/chatnode/chatnode/wire"
 )

@@ -18,9 +18,9 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/webhook"
-	"github.com/chatnode/chatnode/internal/endpoint"
-	"github.com/chatnode/chatnode/internal/safedial"
-	"github.com/chatnode/chatnode/internal/webhooksig"
+	"github.com/chatnode/chatnode/internal/net/endpoint"
+	"github.com/chatnode/chatnode/internal/net/safedial"
+	"github.com/chatnode/chatnode/internal/net/webhooksig"
 	"github.com/chatnode/chatnode/service/changestream"
 	"github.com/chatnode/chatnode/wire"
 )

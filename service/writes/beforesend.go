@@ -8,7 +8,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
-	"github.com/chatnode/chatnode/internal/emoji"
+	"github.com/chatnode/chatnode/internal/content/emoji"
 	"github.com/chatnode/chatnode/wire"
 )
 

@@ -11,7 +11,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
-	"github.com/chatnode/chatnode/internal/searchquery"
+	"github.com/chatnode/chatnode/internal/content/searchquery"
 	"github.com/chatnode/chatnode/service/guest"
 	"github.com/chatnode/chatnode/service/queries"
 	"github.com/chatnode/chatnode/service/search"

@@ -15,7 +15,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
-	"github.com/chatnode/chatnode/internal/retryafter"
+	"github.com/chatnode/chatnode/internal/net/retryafter"
 	"github.com/chatnode/chatnode/service/presence"
 	"github.com/chatnode/chatnode/service/queries"
 	"github.com/chatnode/chatnode/shard"

@@ -6,7 +6,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/lru"
-	"github.com/chatnode/chatnode/internal/memlimit"
+	"github.com/chatnode/chatnode/internal/tuning/memlimit"
 	"github.com/chatnode/chatnode/sealed"
 	"github.com/chatnode/chatnode/service/queries"
 	"github.com/chatnode/chatnode/wire"

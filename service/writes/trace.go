@@ -5,7 +5,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
-	"github.com/chatnode/chatnode/internal/trace"
+	"github.com/chatnode/chatnode/internal/ops/trace"
 )
 
 // Traced wraps a backend for one request, so that its proposals are recorded in the trace span, which may be nil.

@@ -2,8 +2,8 @@ package mover
 
 import (
 	"github.com/chatnode/chatnode/fsm/move"
-	"github.com/chatnode/chatnode/internal/cpubudget"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/tuning/cpubudget"
 )
 
 // moveMinimum is the fraction of a core that a slot move gets at any load, because it may be what relieves the node.

@@ -11,7 +11,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/fsm/meta"
 	"github.com/chatnode/chatnode/fsm/move"
-	"github.com/chatnode/chatnode/internal/cputime"
+	"github.com/chatnode/chatnode/internal/tuning/cputime"
 	"github.com/chatnode/chatnode/shard"
 )
 

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/fsm"
-	"github.com/chatnode/chatnode/internal/trace"
+	"github.com/chatnode/chatnode/internal/ops/trace"
 )
 
 // proposeTraced is like the method propose, but also records a tracing span as a child of the span `parent`.

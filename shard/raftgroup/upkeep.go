@@ -5,7 +5,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/stall"
+	"github.com/chatnode/chatnode/internal/net/stall"
 	"github.com/chatnode/chatnode/shard"
 )
 

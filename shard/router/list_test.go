@@ -8,7 +8,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
-	"github.com/chatnode/chatnode/internal/cputime"
+	"github.com/chatnode/chatnode/internal/tuning/cputime"
 )
 
 // quickly runs what takes some milliseconds when each proposal is looked at once, and

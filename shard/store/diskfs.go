@@ -7,8 +7,8 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/chatnode/chatnode/internal/disk"
-	"github.com/chatnode/chatnode/internal/shortage"
+	"github.com/chatnode/chatnode/internal/fs/disk"
+	"github.com/chatnode/chatnode/internal/fs/shortage"
 )
 
 // Disk is one file system in two forms: for Pebble, and for all other code.

@@ -7,9 +7,9 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/chatnode/chatnode/internal/cpubudget"
 	"github.com/chatnode/chatnode/internal/mono"
-	"github.com/chatnode/chatnode/internal/ratelimit"
+	"github.com/chatnode/chatnode/internal/net/ratelimit"
+	"github.com/chatnode/chatnode/internal/tuning/cpubudget"
 )
 
 // The fractions of a core that the store's background work gets at any load.

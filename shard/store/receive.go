@@ -18,7 +18,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/cpubudget"
+	"github.com/chatnode/chatnode/internal/tuning/cpubudget"
 )
 
 // receiving is the part of an [Install] that stores a stream of tables in the group's incoming directory. It holds that directory's lock.

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/fsm"
-	"github.com/chatnode/chatnode/internal/cpubudget"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/tuning/cpubudget"
 )
 
 const aliveEvery = 2 * time.Second

@@ -9,7 +9,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/chatnode/chatnode/fsm"
-	"github.com/chatnode/chatnode/internal/cpubudget"
+	"github.com/chatnode/chatnode/internal/tuning/cpubudget"
 )
 
 // Snapshot is the state of a group at one moment, as a stream that an [Install]

@@ -8,7 +8,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/sstable"
 
 	"github.com/chatnode/chatnode/internal/mono"
-	"github.com/chatnode/chatnode/internal/ratelimit"
+	"github.com/chatnode/chatnode/internal/net/ratelimit"
 )
 
 // formatMajor is Pebble's own ratchet. Raising it makes the directory unreadable

@@ -18,7 +18,7 @@ func TestAffectedChecks(t *testing.T) {
 		{"internal/testkit/require/new.go", "./auth", "binaries"},
 		{"service/email/layout.html", "./service/email ./test/e2e/smtp binaries", "go ./merkle"},
 		{"sealed/testdata/vectors.json", "./sealed ./test/e2e/typescript", "binaries"},
-		{"internal/markdown/testdata/inline.json", "./internal/markdown ./test/e2e/web", "binaries"},
+		{"internal/content/markdown/testdata/inline.json", "./internal/content/markdown ./test/e2e/web", "binaries"},
 		{"docs/operations/scaling.md", "./test/docs ./test/e2e/site ./bench/plan", "go binaries ./test/e2e/web"},
 		{"web/static/js/new.js", "javascript ./web/bundle ./test/e2e/web", "go ./node"},
 		{"client/dart/lib/new.dart", "./test/e2e/sdks ./internal/wiregen", "go binaries javascript"},

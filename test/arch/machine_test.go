@@ -13,7 +13,7 @@ import (
 // inServer reports whether a file is part of a running node or front-end, or of an offline tool for its data directory.
 func inServer(s source) bool {
 	in := func(parent string) bool { return within(s.pkg, parent) }
-	parents := []string{"api", "node", "service", "shard", "ws", "internal/atomicfile", "internal/connlimit", "internal/s3", "internal/safedial"}
+	parents := []string{"api", "node", "service", "shard", "ws", "internal/fs/atomicfile", "internal/net/connlimit", "internal/net/s3", "internal/net/safedial"}
 	return !s.test && !strings.HasSuffix(s.pkg, "test") && slices.ContainsFunc(parents, in)
 }
 

@@ -9,7 +9,7 @@ import (
 
 // pure packages are replayed on every replica, or parse what strangers send:
 // the same input must give the same output on every machine.
-var pure = []string{"chat", "merkle", "internal/flat", "internal/spelling", "fsm", "shard", "wire"}
+var pure = []string{"chat", "merkle", "internal/flat", "internal/ops/spelling", "fsm", "shard", "wire"}
 
 // impure are subtrees of pure packages that are not.
 var impure = []string{"shard/raftgroup", "shard/router", "shard/leaderjob", "shard/placement", "shard/mover", "shard/store", "fsm/fsmtest"}

@@ -23,7 +23,7 @@ import (
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/export"
 	"github.com/chatnode/chatnode/fsm"
-	"github.com/chatnode/chatnode/internal/disk"
+	"github.com/chatnode/chatnode/internal/fs/disk"
 	"github.com/chatnode/chatnode/node"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/node/rebuild"

@@ -17,7 +17,7 @@ import (
 var metric = regexp.MustCompile("[\"`](chatnode_[a-z_]+)[\"`]")
 
 // metricSource matches the files that define metrics.
-var metricSource = regexp.MustCompile(`^(node|internal/obs|service/(push|webhooks|beforesend))/.*\.go$`)
+var metricSource = regexp.MustCompile(`^(node|internal/ops/obs|service/(push|webhooks|beforesend))/.*\.go$`)
 
 // metricDoc is a row of docs/reference/metrics.md.
 type metricDoc struct {

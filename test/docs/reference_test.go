@@ -11,7 +11,7 @@ import (
 	"text/template"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/config"
+	"github.com/chatnode/chatnode/internal/ops/config"
 	"github.com/chatnode/chatnode/node"
 )
 

@@ -14,7 +14,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/fsm"
-	"github.com/chatnode/chatnode/internal/origin"
+	"github.com/chatnode/chatnode/internal/net/origin"
 	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
 	"github.com/chatnode/chatnode/ws"

@@ -12,7 +12,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
-	"github.com/chatnode/chatnode/internal/jsonapi"
+	"github.com/chatnode/chatnode/internal/net/jsonapi"
 	"github.com/chatnode/chatnode/node/admin"
 	"github.com/chatnode/chatnode/service/backup"
 	"github.com/chatnode/chatnode/service/backup/tail"

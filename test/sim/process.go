@@ -8,7 +8,7 @@ import (
 	"log/slog"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/cpubudget"
+	"github.com/chatnode/chatnode/internal/tuning/cpubudget"
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/node"
 	"github.com/chatnode/chatnode/test/sim/simnet"

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/auth"
-	"github.com/chatnode/chatnode/internal/disk"
+	"github.com/chatnode/chatnode/internal/fs/disk"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/node"
 	"github.com/chatnode/chatnode/test/sim"

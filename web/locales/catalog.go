@@ -17,7 +17,7 @@ import (
 
 	"golang.org/x/text/language"
 
-	"github.com/chatnode/chatnode/internal/textfile"
+	"github.com/chatnode/chatnode/internal/fs/textfile"
 )
 
 // Files contains the catalogs that ship with chatnode.

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { Parser } from "commonmark";
 import { parseInline } from "../static/sdk/markdown.js";
 
-const { formatted, literal, pathological } = JSON.parse(readFileSync(new URL("../../internal/markdown/testdata/inline.json", import.meta.url), "utf8"));
+const { formatted, literal, pathological } = JSON.parse(readFileSync(new URL("../../internal/content/markdown/testdata/inline.json", import.meta.url), "utf8"));
 
 /** Writes each span as kind⟨content⟩. @param {string} text */
 function outline(text) {

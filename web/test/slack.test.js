@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { markdown } from "../static/js/messages/markdown.js";
 import { outline } from "./outline.js";
 
-const cases = JSON.parse(readFileSync(new URL("../../internal/slackmsg/testdata/rendered.json", import.meta.url), "utf8"));
+const cases = JSON.parse(readFileSync(new URL("../../internal/content/slackmsg/testdata/rendered.json", import.meta.url), "utf8"));
 
 test("the Markdown that the server writes for Slack messages renders as intended", () => {
   for (const { slack, markdown: text, rendered } of cases) {

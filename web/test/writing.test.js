@@ -7,7 +7,7 @@ import { merge } from "../static/sdk/compose/draft-merge.js";
 import { withPick } from "../static/sdk/emoji/favorites.js";
 import { begunName, EmojiNames } from "../static/sdk/emoji/shortcodes.js";
 
-const read = (name) => readFileSync(new URL(`../../internal/emoji/${name}`, import.meta.url), "utf8");
+const read = (name) => readFileSync(new URL(`../../internal/content/emoji/${name}`, import.meta.url), "utf8");
 const names = new EmojiNames(read("emoji.txt"));
 
 test("names of emoji count where they do in the terminal", () => {

@@ -13,9 +13,9 @@ import (
 	"weak"
 
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/internal/cputime"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/testkit/launch"
+	"github.com/chatnode/chatnode/internal/tuning/cputime"
 	"github.com/chatnode/chatnode/node"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/node/peer"

@@ -1,5 +1,5 @@
 // Parses the inline Markdown of messages in linear time. Rendering, mentions and link previews all use its result. The Go package
-// internal/markdown implements the same rules, and its testdata/inline.json tests both. docs/guides/formatting.md explains them.
+// internal/content/markdown implements the same rules, and its testdata/inline.json tests both. docs/guides/formatting.md explains them.
 // Bounds both the nesting and the work per marker. Beyond it, the oldest opener becomes text.
 const openersMax = 16;
 /** Matches a letter of the scripts that put no space after a word. */
@@ -87,7 +87,7 @@ function rolesOf(line, from, to) {
     const closes = flanks(run, after, before) && !"/(\\".includes(before) && !(/[\p{Ps}\p{Pi}¿¡]/u.test(before) && letter.test(after));
     if (/^\*\*\*?$/.test(run))
         return [opens && (before !== "/" || letter.test(after)), closes && (after !== "/" || letter.test(before))];
-    // internal/slackmsg escapes a marker by putting a word joiner before it.
+    // internal/content/slackmsg escapes a marker by putting a word joiner before it.
     if (!/^[*_]$/.test(run) || rest.startsWith(`\u2060${run}`))
         return [];
     return [

@@ -1,4 +1,4 @@
-// Which text of a message is searched, and how it is normalized. The Go package internal/searchtext implements the same
+// Which text of a message is searched, and how it is normalized. The Go package internal/content/searchtext implements the same
 // rules, and client/testdata/search.json tests both.
 /** Matches an accent or an invisible character that is dropped when words are compared. */
 export const ignored = /[\u0300-\u036f\u064b-\u065f\u0670\u20e3\ufe00-\ufe0f]|[\u0640\u00ad\u061c\u200b-\u200f\u202a-\u202e\u2060-\u2069\ufeff]|(?=\p{M})[\u0591-\u05c7]/u;

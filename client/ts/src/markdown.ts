@@ -1,5 +1,5 @@
 // Parses the inline Markdown of messages in linear time. Rendering, mentions and link previews all use its result. The Go package
-// internal/markdown implements the same rules, and its testdata/inline.json tests both. docs/guides/formatting.md explains them.
+// internal/content/markdown implements the same rules, and its testdata/inline.json tests both. docs/guides/formatting.md explains them.
 
 /** A formatted range from `from` to `to`. Its content, without the markers, is the range from `start` to `end`. */
 export interface Span {
@@ -99,7 +99,7 @@ function rolesOf(line: string, from: number, to: number): [opens?: boolean, clos
   const opens = flanks(run, before, after) && !")]".includes(before) && !",;)]".includes(after);
   const closes = flanks(run, after, before) && !"/(\\".includes(before) && !(/[\p{Ps}\p{Pi}¿¡]/u.test(before) && letter.test(after));
   if (/^\*\*\*?$/.test(run)) return [opens && (before !== "/" || letter.test(after)), closes && (after !== "/" || letter.test(before))];
-  // internal/slackmsg escapes a marker by putting a word joiner before it.
+  // internal/content/slackmsg escapes a marker by putting a word joiner before it.
   if (!/^[*_]$/.test(run) || rest.startsWith(`\u2060${run}`)) return [];
   return [
     opens && !"/}=.@$\u2060".includes(before) && !"/.:=_-".includes(after) && !/^_[a-z\d]+_\w/i.test(run + rest),

@@ -1,4 +1,4 @@
-// Which unread messages are meant for the user, and which of them notify. internal/attention implements the same rule for the server, and
+// Which unread messages are meant for the user, and which of them notify. internal/content/attention implements the same rule for the server, and
 // client/testdata/attention.json tests both.
 import type { FeedRow, Notify } from "./protocol.js";
 

@@ -1,4 +1,4 @@
-// Which text of a message is searched, and how it is normalized. The Go package internal/searchtext implements the same
+// Which text of a message is searched, and how it is normalized. The Go package internal/content/searchtext implements the same
 // rules, and client/testdata/search.json tests both.
 
 /** Matches an accent or an invisible character that is dropped when words are compared. */

@@ -20,7 +20,7 @@ test("a search of a private conversation finds file names", async () => {
   assert.deepEqual(await found("kettle"), ["ket\u00adtle"]);
 });
 
-/** Runs a vector as internal/searchquery/query_test.go does. */
+/** Runs a vector as internal/content/searchquery/query_test.go does. */
 async function run({ query, body, prefix, languages, file, sender = "bob", conv = "team-7" }) {
   const title = file && JSON.stringify({ attachments: [{ name: "a.pdf" }] });
   const read = async () => ({ title: "Tea time", entries: [{ type: "message", seq: 2, time: Date.UTC(2027), sender, text: body, title }] });

@@ -10,7 +10,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/internal/attention"
+	"github.com/chatnode/chatnode/internal/content/attention"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/wire"
 )

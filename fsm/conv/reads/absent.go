@@ -6,7 +6,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
-	"github.com/chatnode/chatnode/internal/attention"
+	"github.com/chatnode/chatnode/internal/content/attention"
 )
 
 // Absent finds the members of one conversation who have unread messages that may need a push notification. It is valid as long as

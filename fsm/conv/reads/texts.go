@@ -8,7 +8,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
-	"github.com/chatnode/chatnode/internal/searchtext"
+	"github.com/chatnode/chatnode/internal/content/searchtext"
 )
 
 const opTexts = "search"

@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/chatnode/chatnode/internal/textfile"
+	"github.com/chatnode/chatnode/internal/fs/textfile"
 	"github.com/chatnode/chatnode/shard"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/chatnode/chatnode/internal/spelling"
+	"github.com/chatnode/chatnode/internal/ops/spelling"
 )
 
 // This file recognizes requests that would remove data or leave access in place if they were taken literally (invariant S6).

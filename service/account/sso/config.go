@@ -15,8 +15,8 @@ import (
 	"github.com/chatnode/chatnode/auth/secretfile"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/user"
-	"github.com/chatnode/chatnode/internal/redact"
-	"github.com/chatnode/chatnode/internal/stall"
+	"github.com/chatnode/chatnode/internal/net/stall"
+	"github.com/chatnode/chatnode/internal/ops/redact"
 	"github.com/chatnode/chatnode/service/account/issuer"
 )
 

@@ -21,7 +21,7 @@ import (
 	"github.com/chatnode/chatnode/auth/oidc"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/user"
-	"github.com/chatnode/chatnode/internal/origin"
+	"github.com/chatnode/chatnode/internal/net/origin"
 	"github.com/chatnode/chatnode/internal/testkit/wait"
 	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/service/account/accounttest"

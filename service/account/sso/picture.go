@@ -18,7 +18,7 @@ import (
 	_ "golang.org/x/image/webp" // for image.Decode
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/sniff"
+	"github.com/chatnode/chatnode/internal/content/sniff"
 )
 
 const (

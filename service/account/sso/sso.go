@@ -29,8 +29,8 @@ import (
 	"github.com/chatnode/chatnode/auth/oidc"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/user"
-	"github.com/chatnode/chatnode/internal/obs"
-	"github.com/chatnode/chatnode/internal/ratelimit"
+	"github.com/chatnode/chatnode/internal/net/ratelimit"
+	"github.com/chatnode/chatnode/internal/ops/obs"
 	"github.com/chatnode/chatnode/service/account"
 )
 

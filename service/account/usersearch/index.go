@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/chatnode/chatnode/fsm"
-	"github.com/chatnode/chatnode/internal/textindex"
+	"github.com/chatnode/chatnode/internal/content/textindex"
 )
 
 // index is a trigram index of one Raft group's users. Its posting lists are in result order, so a search can stop as soon as it

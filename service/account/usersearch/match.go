@@ -10,7 +10,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/user"
-	"github.com/chatnode/chatnode/internal/textindex"
+	"github.com/chatnode/chatnode/internal/content/textindex"
 )
 
 // The text of a directory entry contains everything that a query can match, so that every kind of match is a substring search. It consists

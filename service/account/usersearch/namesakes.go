@@ -8,8 +8,8 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/content/searchtext"
 	"github.com/chatnode/chatnode/internal/flat"
-	"github.com/chatnode/chatnode/internal/searchtext"
 	"github.com/chatnode/chatnode/wire"
 )
 

@@ -11,8 +11,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/memlimit"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/tuning/memlimit"
 	"github.com/chatnode/chatnode/service/calls/media"
 )
 

@@ -8,8 +8,8 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/internal/content/sniff"
 	"github.com/chatnode/chatnode/internal/readcache"
-	"github.com/chatnode/chatnode/internal/sniff"
 	"github.com/chatnode/chatnode/service/files"
 	"github.com/chatnode/chatnode/service/files/quorum"
 )

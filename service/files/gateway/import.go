@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/sniff"
+	"github.com/chatnode/chatnode/internal/content/sniff"
 	"github.com/chatnode/chatnode/service/files"
 )
 

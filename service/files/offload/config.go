@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/s3"
-	"github.com/chatnode/chatnode/internal/units"
+	"github.com/chatnode/chatnode/internal/net/s3"
+	"github.com/chatnode/chatnode/internal/ops/units"
 )
 
 // DefaultFromBytes is the default of [Setting.FromBytes].

@@ -12,7 +12,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
-	"github.com/chatnode/chatnode/internal/s3"
+	"github.com/chatnode/chatnode/internal/net/s3"
 )
 
 // This file has what a restore needs to fill a prefix that has no owner. A restore does not become the owner, because it may never finish, and

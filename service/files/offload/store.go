@@ -26,8 +26,8 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/internal/mono"
-	"github.com/chatnode/chatnode/internal/network"
-	"github.com/chatnode/chatnode/internal/s3"
+	"github.com/chatnode/chatnode/internal/net/network"
+	"github.com/chatnode/chatnode/internal/net/s3"
 )
 
 // OwnerKey is the name of the object that has the ID of the prefix's owner.

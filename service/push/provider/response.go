@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/endpoint"
+	"github.com/chatnode/chatnode/internal/net/endpoint"
 	"github.com/chatnode/chatnode/service/push"
 )
 

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/internal/clustertime"
-	"github.com/chatnode/chatnode/internal/network"
-	"github.com/chatnode/chatnode/internal/textfile"
+	"github.com/chatnode/chatnode/internal/fs/textfile"
+	"github.com/chatnode/chatnode/internal/net/network"
 	"github.com/chatnode/chatnode/service/push"
 )
 

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/safedial"
+	"github.com/chatnode/chatnode/internal/net/safedial"
 )
 
 const (

@@ -12,7 +12,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/chatnode/chatnode/internal/safedial"
+	"github.com/chatnode/chatnode/internal/net/safedial"
 )
 
 // trusting gives a client that reaches a server of the test.

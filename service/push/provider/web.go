@@ -12,7 +12,7 @@ import (
 	"github.com/ergochat/webpush-go/v2"
 
 	"github.com/chatnode/chatnode/internal/clustertime"
-	"github.com/chatnode/chatnode/internal/endpoint"
+	"github.com/chatnode/chatnode/internal/net/endpoint"
 	"github.com/chatnode/chatnode/service/push"
 )
 

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/safedial"
+	"github.com/chatnode/chatnode/internal/net/safedial"
 	"github.com/chatnode/chatnode/service/push"
 	"github.com/chatnode/chatnode/service/push/pushtest"
 )

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/connlimit"
+	"github.com/chatnode/chatnode/internal/net/connlimit"
 	"github.com/chatnode/chatnode/shard"
 )
 

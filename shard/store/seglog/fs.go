@@ -4,8 +4,8 @@ import (
 	"io"
 	"os"
 
-	"github.com/chatnode/chatnode/internal/disk"
-	"github.com/chatnode/chatnode/internal/shortage"
+	"github.com/chatnode/chatnode/internal/fs/disk"
+	"github.com/chatnode/chatnode/internal/fs/shortage"
 )
 
 // FS is what the log needs of a file system. Tests put faults behind it.

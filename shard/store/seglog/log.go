@@ -10,8 +10,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/disk"
-	"github.com/chatnode/chatnode/internal/uring"
+	"github.com/chatnode/chatnode/internal/fs/disk"
+	"github.com/chatnode/chatnode/internal/tuning/uring"
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"

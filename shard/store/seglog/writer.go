@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/internal/sabotage"
-	"github.com/chatnode/chatnode/internal/uring"
+	"github.com/chatnode/chatnode/internal/tuning/uring"
 	"github.com/chatnode/chatnode/shard/store"
 )
 

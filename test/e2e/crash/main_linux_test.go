@@ -13,7 +13,7 @@ import (
 	"go.uber.org/goleak"
 	"golang.org/x/sys/unix"
 
-	"github.com/chatnode/chatnode/internal/uring"
+	"github.com/chatnode/chatnode/internal/tuning/uring"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 

@@ -17,7 +17,7 @@ import (
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/internal/testkit/fault"
 	"github.com/chatnode/chatnode/internal/testkit/fault/disk"
-	"github.com/chatnode/chatnode/internal/uring"
+	"github.com/chatnode/chatnode/internal/tuning/uring"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 

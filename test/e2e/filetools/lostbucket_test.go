@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/chatnode/chatnode/internal/s3"
-	"github.com/chatnode/chatnode/internal/s3/s3test"
+	"github.com/chatnode/chatnode/internal/net/s3"
+	"github.com/chatnode/chatnode/internal/net/s3/s3test"
 	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/service/files/offload"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"

@@ -20,7 +20,7 @@ import (
 
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/internal/flat"
-	"github.com/chatnode/chatnode/internal/s3/s3test"
+	"github.com/chatnode/chatnode/internal/net/s3/s3test"
 	"github.com/chatnode/chatnode/node/admin"
 	"github.com/chatnode/chatnode/service/backup/backuptest"
 	"github.com/chatnode/chatnode/service/backup/tail"

@@ -15,7 +15,7 @@ import (
 	"filippo.io/age"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/s3"
+	"github.com/chatnode/chatnode/internal/net/s3"
 	"github.com/chatnode/chatnode/internal/testkit/launch"
 	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/internal/testkit/wait"

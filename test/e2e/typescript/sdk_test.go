@@ -40,7 +40,7 @@ func install(t *testing.T) string {
 	dir := filepath.Join(t.TempDir(), "client/ts")
 	for _, name := range []string{
 		"src", "test", "scripts", "css", "locales", "package.json", "package-lock.json", ".npmrc", "tsconfig.json",
-		"../testdata", "../../web/locales", "../../internal/emoji",
+		"../testdata", "../../web/locales", "../../internal/content/emoji",
 	} {
 		copyTree(t, filepath.Join(source, name), filepath.Join(dir, name))
 	}

@@ -22,8 +22,8 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
+	"github.com/chatnode/chatnode/internal/net/webhooksig"
 	"github.com/chatnode/chatnode/internal/testkit/wait"
-	"github.com/chatnode/chatnode/internal/webhooksig"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 

@@ -14,7 +14,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/chatnode/chatnode/internal/disk"
+	"github.com/chatnode/chatnode/internal/fs/disk"
 	"github.com/chatnode/chatnode/test/sim/simdisk"
 )
 

@@ -15,7 +15,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/disk"
+	"github.com/chatnode/chatnode/internal/fs/disk"
 )
 
 // Capacity is the free space of a new disk.

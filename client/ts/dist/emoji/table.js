@@ -1,4 +1,4 @@
-// Generated from internal/emoji/emoji.txt by `make sdk`. Do not edit.
+// Generated from internal/content/emoji/emoji.txt by `make sdk`. Do not edit.
 export const table = `// Emoji, their names, and more words to find them by, with tabs between. Written by update.mjs: do not edit.
 //
 // From emojibase-data 17.0.0, https://emojibase.dev. Its words come from the Unicode CLDR, copyright Unicode, Inc.,

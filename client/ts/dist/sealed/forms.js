@@ -1,4 +1,4 @@
-// Word forms for search. internal/searchquery/forms.go has the same rules, and explains them.
+// Word forms for search. internal/content/searchquery/forms.go has the same rules, and explains them.
 import { fold } from "../searchtext.js";
 /** For each language, the stems and the endings that are interchangeable after them. */
 const paradigms = new Map([

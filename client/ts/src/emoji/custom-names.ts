@@ -2,7 +2,7 @@
 
 // Matches code, even if it is not closed.
 const code = /```.*?(?:```|$)|`[^`\n]*`?/gs;
-// The characters are those of internal/customemoji.
+// The characters are those of internal/content/customemoji.
 const customRun = /(?<!:)(?::[\p{Ll}\p{Lo}\p{Lm}\p{Mc}\p{Mn}\d_+-]{1,62}:)+(?!:)/gu;
 const customMax = 100; // in one paragraph
 

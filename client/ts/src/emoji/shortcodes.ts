@@ -1,4 +1,4 @@
-// Emoji by their names, such as :tada:. The terminal has the same rules in internal/emoji.
+// Emoji by their names, such as :tada:. The terminal has the same rules in internal/content/emoji.
 import { fold } from "../searchtext.js";
 import { withoutCode } from "./custom-names.js";
 

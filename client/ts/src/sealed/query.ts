@@ -1,4 +1,4 @@
-// Parses search queries and matches messages against them. The Go package internal/searchquery implements the same rules, and
+// Parses search queries and matches messages against them. The Go package internal/content/searchquery implements the same rules, and
 // client/testdata/search.json tests both.
 import { searchParts } from "../dates.js";
 import { structureOf } from "../message.js";

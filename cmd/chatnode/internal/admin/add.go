@@ -13,8 +13,8 @@ import (
 
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/adminclient"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
-	"github.com/chatnode/chatnode/internal/atomicfile"
-	"github.com/chatnode/chatnode/internal/disk"
+	"github.com/chatnode/chatnode/internal/fs/atomicfile"
+	"github.com/chatnode/chatnode/internal/fs/disk"
 	"github.com/chatnode/chatnode/node"
 	"github.com/chatnode/chatnode/node/admin"
 	"github.com/chatnode/chatnode/shard"

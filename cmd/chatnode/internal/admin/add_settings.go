@@ -7,8 +7,8 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/chatnode/chatnode/internal/config"
-	"github.com/chatnode/chatnode/internal/humanize"
+	"github.com/chatnode/chatnode/internal/ops/config"
+	"github.com/chatnode/chatnode/internal/ops/humanize"
 	"github.com/chatnode/chatnode/node"
 )
 

@@ -16,7 +16,7 @@ import (
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/mattermost"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/slack"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/source"
-	"github.com/chatnode/chatnode/internal/humanize"
+	"github.com/chatnode/chatnode/internal/ops/humanize"
 )
 
 const importHelp = `

@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
-	"github.com/chatnode/chatnode/internal/humanize"
+	"github.com/chatnode/chatnode/internal/ops/humanize"
 	"github.com/chatnode/chatnode/node/admin"
 	"github.com/chatnode/chatnode/node/frontends"
 )

@@ -18,7 +18,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/adminclient"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
-	"github.com/chatnode/chatnode/internal/textfile"
+	"github.com/chatnode/chatnode/internal/fs/textfile"
 	"github.com/chatnode/chatnode/node/admin"
 	"github.com/chatnode/chatnode/service/account/usersearch"
 )

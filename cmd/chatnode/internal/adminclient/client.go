@@ -17,9 +17,9 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/internal/humanize"
-	"github.com/chatnode/chatnode/internal/jsonapi"
-	"github.com/chatnode/chatnode/internal/stall"
+	"github.com/chatnode/chatnode/internal/net/jsonapi"
+	"github.com/chatnode/chatnode/internal/net/stall"
+	"github.com/chatnode/chatnode/internal/ops/humanize"
 )
 
 // Timeout limits every request except those of [Client.Open], [Client.Download] and [Client.Upload].

@@ -12,9 +12,9 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/backoff"
-	"github.com/chatnode/chatnode/internal/humanize"
-	"github.com/chatnode/chatnode/internal/jsonapi"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/net/jsonapi"
+	"github.com/chatnode/chatnode/internal/ops/humanize"
 )
 
 var (

@@ -2,7 +2,7 @@ package cli
 
 import (
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/humanize"
+	"github.com/chatnode/chatnode/internal/ops/humanize"
 )
 
 // AllChannels reads every page of a search of the channel directory. It fails instead of returning an incomplete list.

@@ -17,7 +17,7 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/adminclient"
-	"github.com/chatnode/chatnode/internal/textfile"
+	"github.com/chatnode/chatnode/internal/fs/textfile"
 	"github.com/chatnode/chatnode/node"
 )
 

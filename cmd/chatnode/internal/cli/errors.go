@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/chatnode/chatnode/cmd/chatnode/tui"
-	"github.com/chatnode/chatnode/internal/humanize"
+	"github.com/chatnode/chatnode/internal/ops/humanize"
 )
 
 // Exit statuses. chatnode status uses 1 and 2 to mean degraded and down.

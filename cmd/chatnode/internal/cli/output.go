@@ -14,7 +14,7 @@ import (
 
 	"golang.org/x/term"
 
-	"github.com/chatnode/chatnode/internal/humanize"
+	"github.com/chatnode/chatnode/internal/ops/humanize"
 )
 
 // escaper is a stream that escapes control characters. Each write must consist of whole characters.

@@ -11,7 +11,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/stall"
+	"github.com/chatnode/chatnode/internal/net/stall"
 )
 
 const (

@@ -17,8 +17,8 @@ import (
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/source"
 	"github.com/chatnode/chatnode/internal/backoff"
 	"github.com/chatnode/chatnode/internal/mono"
-	"github.com/chatnode/chatnode/internal/safedial"
-	"github.com/chatnode/chatnode/internal/stall"
+	"github.com/chatnode/chatnode/internal/net/safedial"
+	"github.com/chatnode/chatnode/internal/net/stall"
 )
 
 const (

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/source"
-	"github.com/chatnode/chatnode/internal/customemoji"
-	"github.com/chatnode/chatnode/internal/humanize"
+	"github.com/chatnode/chatnode/internal/content/customemoji"
+	"github.com/chatnode/chatnode/internal/ops/humanize"
 	"github.com/chatnode/chatnode/node/admin"
 )
 

@@ -6,8 +6,8 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/source"
-	"github.com/chatnode/chatnode/internal/customemoji"
-	"github.com/chatnode/chatnode/internal/slackmsg"
+	"github.com/chatnode/chatnode/internal/content/customemoji"
+	"github.com/chatnode/chatnode/internal/content/slackmsg"
 	"github.com/chatnode/chatnode/wire/imports"
 )
 

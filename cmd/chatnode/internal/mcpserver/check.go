@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/spelling"
+	"github.com/chatnode/chatnode/internal/ops/spelling"
 )
 
 // SendToError means that the user must correct a conversation in [Config.SendTo].

@@ -14,8 +14,8 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/chatnode/chatnode/internal/spelling"
-	"github.com/chatnode/chatnode/internal/textfile"
+	"github.com/chatnode/chatnode/internal/fs/textfile"
+	"github.com/chatnode/chatnode/internal/ops/spelling"
 )
 
 // titleLinesMax is how many lines may precede the header.

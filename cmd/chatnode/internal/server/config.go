@@ -12,8 +12,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
-	"github.com/chatnode/chatnode/internal/config"
-	"github.com/chatnode/chatnode/internal/redact"
+	"github.com/chatnode/chatnode/internal/ops/config"
+	"github.com/chatnode/chatnode/internal/ops/redact"
 	"github.com/chatnode/chatnode/node"
 	"github.com/chatnode/chatnode/node/datadir"
 )

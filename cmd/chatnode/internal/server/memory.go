@@ -5,9 +5,9 @@ import (
 	"math"
 	"runtime/debug"
 
-	"github.com/chatnode/chatnode/internal/config"
-	"github.com/chatnode/chatnode/internal/hugepage"
-	"github.com/chatnode/chatnode/internal/memlimit"
+	"github.com/chatnode/chatnode/internal/ops/config"
+	"github.com/chatnode/chatnode/internal/tuning/hugepage"
+	"github.com/chatnode/chatnode/internal/tuning/memlimit"
 	"github.com/chatnode/chatnode/node"
 	"github.com/chatnode/chatnode/service/calls/media"
 )

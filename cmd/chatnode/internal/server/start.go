@@ -14,10 +14,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
-	"github.com/chatnode/chatnode/internal/config"
-	"github.com/chatnode/chatnode/internal/gcpace"
-	"github.com/chatnode/chatnode/internal/obs"
+	"github.com/chatnode/chatnode/internal/ops/config"
+	"github.com/chatnode/chatnode/internal/ops/obs"
 	"github.com/chatnode/chatnode/internal/permanent"
+	"github.com/chatnode/chatnode/internal/tuning/gcpace"
 	"github.com/chatnode/chatnode/node"
 )
 

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/chatnode/chatnode/internal/config"
+	"github.com/chatnode/chatnode/internal/ops/config"
 	"github.com/chatnode/chatnode/node"
 )
 

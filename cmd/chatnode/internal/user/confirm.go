@@ -10,7 +10,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
-	"github.com/chatnode/chatnode/internal/units"
+	"github.com/chatnode/chatnode/internal/ops/units"
 	"github.com/chatnode/chatnode/wire"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/internal/emoji"
+	"github.com/chatnode/chatnode/internal/content/emoji"
 )
 
 // withEmoji wraps the function `complete` so that shortcodes such as :tada: are expanded first. Only the full-screen

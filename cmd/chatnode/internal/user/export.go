@@ -16,10 +16,10 @@ import (
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/adminclient"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
 	"github.com/chatnode/chatnode/export"
-	"github.com/chatnode/chatnode/internal/atomicfile"
-	"github.com/chatnode/chatnode/internal/disk"
-	"github.com/chatnode/chatnode/internal/humanize"
-	"github.com/chatnode/chatnode/internal/stall"
+	"github.com/chatnode/chatnode/internal/fs/atomicfile"
+	"github.com/chatnode/chatnode/internal/fs/disk"
+	"github.com/chatnode/chatnode/internal/net/stall"
+	"github.com/chatnode/chatnode/internal/ops/humanize"
 	"github.com/chatnode/chatnode/node/admin"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/internal/units"
+	"github.com/chatnode/chatnode/internal/ops/units"
 )
 
 // thread runs /thread: it lists a message's thread and marks the thread as read.

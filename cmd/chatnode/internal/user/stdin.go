@@ -9,7 +9,7 @@ import (
 	"io"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/textfile"
+	"github.com/chatnode/chatnode/internal/fs/textfile"
 )
 
 // typed is one line of standard input, or the error that ended the input.

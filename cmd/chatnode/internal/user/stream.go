@@ -6,7 +6,7 @@ import (
 	"io"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/textfile"
+	"github.com/chatnode/chatnode/internal/fs/textfile"
 )
 
 // streamInput sends standard input as one message, which readers see while it grows.

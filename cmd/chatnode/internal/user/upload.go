@@ -18,7 +18,7 @@ import (
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/client/preview"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
-	"github.com/chatnode/chatnode/internal/sniff"
+	"github.com/chatnode/chatnode/internal/content/sniff"
 )
 
 // resumeWithin is how long an interrupted upload can be resumed. Nodes keep unfinished uploads for 24 hours.

@@ -19,9 +19,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/adminclient"
-	"github.com/chatnode/chatnode/internal/atomicfile"
-	"github.com/chatnode/chatnode/internal/disk"
-	"github.com/chatnode/chatnode/internal/textfile"
+	"github.com/chatnode/chatnode/internal/fs/atomicfile"
+	"github.com/chatnode/chatnode/internal/fs/disk"
+	"github.com/chatnode/chatnode/internal/fs/textfile"
 	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/web"
 )

@@ -13,7 +13,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/chatnode/chatnode/internal/humanize"
+	"github.com/chatnode/chatnode/internal/ops/humanize"
 )
 
 // Data that expands to more than expandedBytesFree, and to more than expansionMax times its compressed size, is rejected as a

@@ -14,9 +14,9 @@ import (
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/archive"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/source"
-	"github.com/chatnode/chatnode/internal/customemoji"
-	"github.com/chatnode/chatnode/internal/emoji"
-	"github.com/chatnode/chatnode/internal/slackmsg"
+	"github.com/chatnode/chatnode/internal/content/customemoji"
+	"github.com/chatnode/chatnode/internal/content/emoji"
+	"github.com/chatnode/chatnode/internal/content/slackmsg"
 )
 
 var missingFile = source.Omitted("attachments", "not in the export")

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/source"
-	"github.com/chatnode/chatnode/internal/slackmsg"
+	"github.com/chatnode/chatnode/internal/content/slackmsg"
 )
 
 var (

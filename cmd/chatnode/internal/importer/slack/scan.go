@@ -15,8 +15,8 @@ import (
 
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/archive"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/source"
-	"github.com/chatnode/chatnode/internal/humanize"
-	"github.com/chatnode/chatnode/internal/textfile"
+	"github.com/chatnode/chatnode/internal/fs/textfile"
+	"github.com/chatnode/chatnode/internal/ops/humanize"
 )
 
 // fileBytesMax limits one JSON file. It is enough for the messages of a very busy day, or for a list of 100,000 users.
