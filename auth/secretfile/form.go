@@ -60,7 +60,8 @@ func common(pattern string, head []byte) int {
 
 // decode returns the text in UTF-8 without a mark. It is not ok if b is not valid in this form.
 func (f form) decode(b []byte) (text []byte, ok bool) {
-	if b = b[f.mark:]; f.other == nil {
+	b = b[f.mark:]
+	if f.other == nil {
 		return b, utf8.Valid(b)
 	}
 	text, err := f.other.NewDecoder().Bytes(b)

@@ -126,7 +126,7 @@ func TestFileCommands(t *testing.T) {
 		t.Errorf("saved twice: %q", more)
 	}
 
-	said := d.run("/attach '~/a pot.jpg' look\n/download ~/newest\n/open 2\n/save 1\n/attach ~/nothing\n/attach ~\n", "chat", "tea")
+	said := d.run("/attach '~/a pot.jpg' look\n/download ~/newest\n/open 2\n/download 1\n/attach ~/nothing\n/attach ~\n", "chat", "tea")
 	for _, want := range []string{"/v1/files/tea/", "message #1 does not exist or has no uploaded file", "nothing does not exist", "not a regular file"} {
 		if !strings.Contains(said, want) {
 			t.Errorf("no %q in:\n%s", want, said)

@@ -214,6 +214,8 @@ func keyPair(setting string, cert, key []byte) (*tls.Certificate, error) {
 func insteadOfPEM(b []byte) string {
 	block, _ := pem.Decode(b)
 	switch _, err := textfile.Plain(b); {
+	case len(bytes.TrimSpace(b)) == 0:
+		return " (the file is empty)"
 	case bytes.HasPrefix(b, []byte{0x30, 0x82}):
 		return " (the file is in DER format: convert it to PEM with openssl x509 -inform der or openssl pkey -inform der)"
 	case bytes.Contains(b, []byte("ENCRYPTED")):

@@ -180,16 +180,20 @@ func (r *run) reportUser(n *naming, state imports.AccountState) {
 		disabled = *state.Disabled
 	}
 	count := func(why source.Reason) { r.tally.Add(why, 1, string(n.Account)) }
+	activeGuest := n.isGuest() && !n.presumedGuest && !n.Disabled()
+	stateIsNew := !existing || changes.Disabled == imports.Updated
+	followsExport := !existing || n.Guest || n.Outsider
+	lacksFullAccess := n.isGuest() || n.Disabled() && followsExport
 	switch {
 	case slices.Contains([]imports.Outcome{changes.Name, changes.Email, changes.Disabled}, imports.Outdated):
 		count(olderUser)
-	case n.isGuest() && !n.presumedGuest && !disabled && !n.Disabled() && (!existing || changes.Disabled == imports.Updated):
+	case activeGuest && !disabled && stateIsNew:
 		count(limitedUser)
 	case changes.Disabled == imports.Updated && disabled:
 		count(nowDisabled)
 	case changes.Disabled == imports.Updated:
 		count(nowEnabled)
-	case !disabled && !state.Guest && (n.isGuest() || n.Disabled() && (!existing || n.Guest || n.Outsider)):
+	case !disabled && !state.Guest && lacksFullAccess:
 		count(stillEnabled)
 	case disabled && !n.Disabled():
 		count(keptDisabled)

@@ -56,7 +56,8 @@ func limitReactions(all []source.Reaction) (kept []source.Reaction) {
 	for _, r := range all {
 		own := byUser[r.User.Account]
 		repeated := slices.ContainsFunc(own, func(text string) bool { return chat.SameReaction(text, r.Name) })
-		if !repeated && len(own) < chat.OwnReactionsMax && (kinds[r.Name] || len(kinds) < chat.ReactionKindsMax) {
+		kindFits := kinds[r.Name] || len(kinds) < chat.ReactionKindsMax
+		if !repeated && len(own) < chat.OwnReactionsMax && kindFits {
 			byUser[r.User.Account], kinds[r.Name], kept = append(own, r.Name), true, append(kept, r)
 		}
 	}

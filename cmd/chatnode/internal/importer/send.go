@@ -129,7 +129,8 @@ func (s *sender) send(ctx context.Context) (err error) {
 		}
 	}
 	s.counts.add(w.present)
-	if err == nil && (len(b.entries) > 0 || !s.state.Done || s.export.AsOfMS > s.stored.AsOfMS) {
+	hasNews := len(b.entries) > 0 || !s.state.Done || s.export.AsOfMS > s.stored.AsOfMS
+	if err == nil && hasNews {
 		err = s.sendBatch(ctx, b.entries, true)
 	}
 	if err != nil {

@@ -87,7 +87,8 @@ func (x *export) readUsers(lists []*archive.File, workspaces int, t *source.Tall
 		markExternal(people, grid)
 	}
 	for _, u := range x.users.all { // with several workspaces, their channels become private instead
-		u.Outsider = workspaces == 1 && len(inAWorkspace) > 0 && !inAWorkspace[u] && u.HasFullAccess()
+		elsewhere := workspaces == 1 && len(inAWorkspace) > 0 && !inAWorkspace[u]
+		u.Outsider = elsewhere && u.HasFullAccess()
 	}
 	return nil
 }
