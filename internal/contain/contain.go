@@ -3,11 +3,13 @@
 //
 // Use it at the top of every goroutine that works for one client, and around each client's turn in a goroutine that serves many. The caller
 // then ends that client's request, stream or connection, because its state is unknown. Contained code must release its locks with defer.
+// For the concurrent parts of one request, use [Group] or [WaitGroup].
 //
 // Never use it around a state machine or a store: a replica that continued after a panic could differ from the others.
 package contain
 
 import (
+	"cmp"
 	"fmt"
 	"log/slog"
 	"net/http"
@@ -44,11 +46,16 @@ var panics [Kinds]struct {
 	logged obs.Rarely // a client can repeat its request, and a stack is long
 }
 
+var processLog atomic.Pointer[slog.Logger]
+
+// LogTo sets the logger for the panics of components that have none of their own.
+func LogTo(log *slog.Logger) { processLog.Store(log) }
+
 // Panics returns how many panics this process has contained in work of this kind.
 func (k Kind) Panics() uint64 { return panics[k].count.Load() }
 
 // Do calls work. If work panics, Do logs and counts the panic, and returns an error with the code [chat.Internal]. Otherwise it returns nil.
-// A nil log means the default logger.
+// A nil log means the logger of [LogTo].
 func Do(log *slog.Logger, kind Kind, work func()) (err error) {
 	defer Recover(log, kind, func(failure error) { err = failure })
 	work()
@@ -81,9 +88,7 @@ func Recover(log *slog.Logger, kind Kind, end func(error)) {
 // report must run while the panicking frames are still on the stack.
 func report(log *slog.Logger, kind Kind, p any) error {
 	panics[kind].count.Add(1)
-	if log == nil {
-		log = slog.Default()
-	}
+	log = cmp.Or(log, processLog.Load(), slog.Default())
 	if omitted, ok := panics[kind].logged.Now(time.Now()); ok {
 		log.Error("work for a client panicked and was ended; this is a bug, so please report it with this stack",
 			"work", kind.String(), "panic", fmt.Sprint(p), "stack", string(debug.Stack()), "omitted", omitted)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/contain"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/shard"
 )
@@ -102,6 +103,7 @@ func (a *admin) untilRevoked(r *http.Request, p auth.Principal) (_ context.Conte
 	isRead := r.Method == http.MethodGet
 	var watching sync.WaitGroup
 	watching.Go(func() {
+		defer contain.Recover(a.Logger, contain.HTTP, cancel)
 		for mono.Sleep(ctx, recheckEvery) {
 			if _, err := a.Verifier.Recheck(p); errors.Is(err, auth.ErrWithdrawn) || isRead && chat.CodeOf(err) == chat.Unauthenticated {
 				cancel(err)

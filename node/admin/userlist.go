@@ -11,9 +11,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/contain"
 	"github.com/chatnode/chatnode/service/account/usersearch"
 	"github.com/chatnode/chatnode/service/channels"
 )
@@ -74,7 +73,7 @@ func (a *admin) addConversations(ctx context.Context, users []UserAnswer) error 
 	if err != nil {
 		return err
 	}
-	all, ctx := errgroup.WithContext(ctx)
+	all, ctx := contain.WithContext(ctx)
 	all.SetLimit(concurrentMax)
 	for i := range users {
 		all.Go(func() error {

@@ -9,10 +9,9 @@ import (
 	"sync"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/contain"
 	"github.com/chatnode/chatnode/internal/content/searchtext"
 )
 
@@ -58,14 +57,14 @@ func (s *Directory) fillNames(ctx context.Context, members []Member) error {
 
 // readNames returns the results of [Directory.Profiles] and [Directory.Standings] in one round trip.
 func (s *Directory) readNames(ctx context.Context, users []chat.UserID) (map[chat.UserID][]byte, map[chat.UserID]user.PublicStatus, error) {
-	group, ctx := errgroup.WithContext(ctx)
+	group, ctx := contain.WithContext(ctx)
 	profiles, standings := readInChunks(ctx, group, users, s.Profiles), readInChunks(ctx, group, users, s.Standings)
 	return profiles, standings, group.Wait()
 }
 
 // readInChunks starts concurrent reads for the users. The result is complete when the group has finished.
 func readInChunks[V any](
-	ctx context.Context, group *errgroup.Group, users []chat.UserID, read func(context.Context, []chat.UserID) (map[chat.UserID]V, error),
+	ctx context.Context, group *contain.Group, users []chat.UserID, read func(context.Context, []chat.UserID) (map[chat.UserID]V, error),
 ) map[chat.UserID]V {
 	var mu sync.Mutex
 	all := make(map[chat.UserID]V)

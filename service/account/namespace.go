@@ -6,11 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/contain"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -165,7 +164,7 @@ func (s *Access) CheckRecipients(who *auth.Principal, users []chat.UserID) error
 	if shared, err := s.sharesNames(context.Background()); err != nil || !shared {
 		return err
 	}
-	lookups, ctx := errgroup.WithContext(context.Background())
+	lookups, ctx := contain.WithContext(context.Background())
 	lookups.SetLimit(lookupsInFlight)
 	for _, u := range users {
 		lookups.Go(func() error { return s.checkRecipient(ctx, u) })

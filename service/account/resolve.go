@@ -10,12 +10,11 @@ import (
 	"sync"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/contain"
 	"github.com/chatnode/chatnode/internal/lru"
 )
 
@@ -95,7 +94,7 @@ func (s *Access) Resolve(ctx context.Context, ids ...chat.UserID) (map[chat.User
 	var mu sync.Mutex // guards accounts and unproven
 	var unproven error
 	accounts := map[chat.UserID]chat.UserID{}
-	lookups, ctx := errgroup.WithContext(ctx)
+	lookups, ctx := contain.WithContext(ctx)
 	lookups.SetLimit(lookupsInFlight)
 	for _, identity := range slices.Compact(ids) {
 		lookups.Go(func() error {

@@ -12,6 +12,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/contain"
 	"github.com/chatnode/chatnode/internal/net/ratelimit"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
@@ -136,7 +137,7 @@ func (s *SignIn) beginGuess(ctx context.Context, u chat.UserID, address string, 
 			s.failures.EndName(s.deps.Now(), string(u), address, o)
 		}
 		g.outcome = o
-		var wg sync.WaitGroup
+		var wg contain.WaitGroup
 		if byAddress && o != auth.Undecided {
 			wg.Go(func() { s.count(ctx, g, stepEndAddress) })
 		}

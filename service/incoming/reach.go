@@ -3,12 +3,12 @@ package incoming
 import (
 	"context"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/contain"
 	"github.com/chatnode/chatnode/service/usergroup"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -38,7 +38,7 @@ func (s *Service) unreached(ctx context.Context, id chat.ConvID, mentions, words
 // those returns the names that pass a test. It tests them concurrently, because each test takes a read.
 func those(names []chat.UserID, test func(chat.UserID) bool) []chat.UserID {
 	passed := make([]chat.UserID, len(names))
-	var checks sync.WaitGroup
+	var checks contain.WaitGroup
 	for i, name := range names {
 		checks.Go(func() {
 			if test(name) {

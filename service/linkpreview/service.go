@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/contain"
 	"github.com/chatnode/chatnode/internal/net/ratelimit"
 	"github.com/chatnode/chatnode/internal/net/safedial"
 )
@@ -107,7 +108,8 @@ func (s *Service) Fetch(user chat.UserID, link string, done func(chat.LinkPrevie
 func (s *Service) run(r request) {
 	ctx, cancel := context.WithTimeout(s.life, s.fetchTime)
 	defer cancel()
-	p := fetch(ctx, s.transport, r.link)
+	var p chat.LinkPreview
+	_ = contain.Do(nil, contain.Request, func() { p = fetch(ctx, s.transport, r.link) }) // the link then has no preview
 	s.mu.Lock()
 	waiters := s.waiting[r]
 	delete(s.waiting, r)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/backoff"
+	"github.com/chatnode/chatnode/internal/contain"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -229,8 +230,10 @@ func (v *Viewer) lookNow() {
 		asked := slices.Concat(l.users, l.open)
 		l.asking++
 		f.mu.Unlock()
-		seen, open, err := v.may(ctx, v.user, conv, asked)
-		if err != nil { // no result now; the next check retries
+		var seen, open []chat.UserID
+		var err error
+		panicked := contain.Do(nil, contain.Request, func() { seen, open, err = v.may(ctx, v.user, conv, asked) })
+		if err != nil || panicked != nil { // no result now; the next check retries
 			open = asked
 		}
 		f.mu.Lock()

@@ -9,9 +9,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/contain"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -148,7 +147,7 @@ func (v *Viewer) lookUpContacts(ctx context.Context, subjects []*subject) func(c
 		return lookUp
 	}
 	var found sync.Map
-	var lookups errgroup.Group
+	var lookups contain.Group
 	lookups.SetLimit(lookupsMax)
 	for _, s := range subjects {
 		v.tracker.mu.Lock()
@@ -224,7 +223,8 @@ func (v *Viewer) flush() {
 	gone := v.gone
 	v.gone = nil
 	f.mu.Unlock()
-	list := v.see(context.Background(), subjects, true)
+	var list []wire.Presence
+	_ = contain.Do(nil, contain.Request, func() { list = v.see(context.Background(), subjects, true) }) // the client then misses these changes
 	for _, u := range gone {
 		list = append(list, wire.Presence{User: u})
 	}

@@ -6,10 +6,9 @@ import (
 	"encoding/json"
 	"sync/atomic"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/internal/contain"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -93,7 +92,7 @@ func (m *CurrentMessage) takeEdit(edit *chat.Entry, withText bool) {
 // ReadEdits completes the messages that have been edited.
 func ReadEdits(ctx context.Context, b Backend, reader chat.UserID, list []CurrentMessage) error {
 	var textBytes atomic.Int64
-	group, ctx := errgroup.WithContext(ctx)
+	group, ctx := contain.WithContext(ctx)
 	group.SetLimit(CurrentReadsMax)
 	for i := range list {
 		m := &list[i]

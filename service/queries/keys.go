@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/internal/contain"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
@@ -67,7 +67,7 @@ func readCurrent(ctx context.Context, b Backend, parts []router.GroupRead) error
 		defer cancel()
 	}
 	errs := make([]error, len(parts))
-	var wg sync.WaitGroup
+	var wg contain.WaitGroup
 	for _, i := range first {
 		wg.Go(func() {
 			answer, err := b.Read(limited, parts[i].Request)

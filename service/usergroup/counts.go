@@ -6,9 +6,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/contain"
 )
 
 const (
@@ -62,7 +61,7 @@ func (e *Expander) countDisabled(ctx context.Context, all []chat.UserGroup) (map
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), e.roundTrip.Timeout(countWait)) // other callers share the result
 	defer cancel()
 	members := make([][]chat.UserID, len(all))
-	var loads errgroup.Group
+	var loads contain.Group
 	loads.SetLimit(countLoadsMax)
 	for i, g := range all {
 		loads.Go(func() error {

@@ -10,11 +10,10 @@ import (
 	"sync"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
+	"github.com/chatnode/chatnode/internal/contain"
 	"github.com/chatnode/chatnode/internal/net/retryafter"
 	"github.com/chatnode/chatnode/service/presence"
 	"github.com/chatnode/chatnode/service/queries"
@@ -84,21 +83,29 @@ func (w *Marks) Write(user chat.UserID, marks []wire.Mark, done func(error)) {
 		return
 	}
 	go func() { // the goroutines are bounded, because the caller counts the request until `done` is called
-		ctx, cancel := context.WithTimeout(context.Background(), w.backend.RoundTrip().Timeout(marksEvery))
-		defer cancel()
-		var lookups errgroup.Group
-		lookups.SetLimit(w.backend.RoundTrip().Overlap())
-		for i, k := range marks {
-			lookups.Go(func() error {
-				if tellsDelivery(k) && !w.Presence.Shows(ctx, user, chat.DirectPeer(k.Conv, user), queries.Knows(w.backend)) {
-					marks[i].Delivered = 0
-				}
-				return nil
-			})
+		if err := contain.Do(nil, contain.Request, func() { w.hideDeliveries(user, marks) }); err != nil {
+			done(err)
+			return
 		}
-		_ = lookups.Wait() // no lookup returns an error
 		w.write(user, marks, done)
 	}()
+}
+
+// hideDeliveries removes the acknowledgements that would show the user's presence to someone who may not see it.
+func (w *Marks) hideDeliveries(user chat.UserID, marks []wire.Mark) {
+	ctx, cancel := context.WithTimeout(context.Background(), w.backend.RoundTrip().Timeout(marksEvery))
+	defer cancel()
+	var lookups contain.Group
+	lookups.SetLimit(w.backend.RoundTrip().Overlap())
+	for i, k := range marks {
+		lookups.Go(func() error {
+			if tellsDelivery(k) && !w.Presence.Shows(ctx, user, chat.DirectPeer(k.Conv, user), queries.Knows(w.backend)) {
+				marks[i].Delivered = 0
+			}
+			return nil
+		})
+	}
+	_ = lookups.Wait() // no lookup returns an error
 }
 
 // tellsDelivery reports whether a read position update acknowledges the delivery of messages that are still unread. Such an acknowledgement

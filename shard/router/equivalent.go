@@ -6,6 +6,7 @@ import (
 
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/late"
+	"github.com/chatnode/chatnode/internal/contain"
 )
 
 // Rewrite returns another encoding of a command with the same meaning, or nil if it finds none. It may read from r.
@@ -21,7 +22,9 @@ func (r *Router) retryEquivalent(o order, deadline time.Time, rejection fsm.Resu
 	started := rewrite != nil && r.background(func() {
 		ctx, cancel := context.WithDeadline(r.life, deadline)
 		defer cancel()
-		if cmd := rewrite(ctx, r); cmd != nil {
+		var cmd []byte
+		_ = contain.Do(nil, contain.Request, func() { cmd = rewrite(ctx, r) }) // the rejection then stands
+		if cmd != nil {
 			o.cmd, o.rewritten = cmd, true
 			r.submit(o, late.Key{})
 			return

@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/contain"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -30,7 +31,7 @@ func (r *Router) ReadReplicas(ctx context.Context, req []byte) (responses [][]by
 	ctx, cancel := context.WithTimeout(ctx, r.cfg.Deadline)
 	defer cancel()
 	var mu sync.Mutex // guards responses
-	var reading sync.WaitGroup
+	var reading contain.WaitGroup
 	for _, node := range group.Replicas {
 		reading.Go(func() {
 			b, err := r.readAt(ctx, node, &q)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/internal/contain"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -105,10 +106,15 @@ func (a *accesses) leave(b *batch) {
 // serve sends the queued batches of permission checks until the queue is empty.
 func (a *accesses) serve(conv chat.ConvID) {
 	for b := a.next(conv); b != nil; b = a.next(conv) {
-		if b.err = b.ctx.Err(); b.err == nil {
-			b.answers, b.err = a.ask(b.ctx, reads.FileQuery{Conv: conv, Level: wire.Linearizable, Asks: b.asks})
-		}
-		close(b.done)
+		a.send(conv, b)
+	}
+}
+
+func (a *accesses) send(conv chat.ConvID, b *batch) {
+	defer close(b.done)
+	defer contain.Recover(nil, contain.HTTP, func(err error) { b.err = err })
+	if b.err = b.ctx.Err(); b.err == nil {
+		b.answers, b.err = a.ask(b.ctx, reads.FileQuery{Conv: conv, Level: wire.Linearizable, Asks: b.asks})
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
+	"github.com/chatnode/chatnode/internal/contain"
 	"github.com/chatnode/chatnode/internal/ops/config"
 	"github.com/chatnode/chatnode/internal/ops/obs"
 	"github.com/chatnode/chatnode/internal/permanent"
@@ -139,6 +140,7 @@ func (a *app) serve(ctx context.Context, cfg node.Config, loaded config.Loaded, 
 	if err != nil {
 		return err
 	}
+	contain.LogTo(log)
 	for _, w := range loaded.Warnings {
 		log.Warn("a configuration setting was ignored", "reason", w)
 	}
