@@ -61,10 +61,10 @@ func (n *Node) giveLeadershipsAway(ctx context.Context) {
 	}
 }
 
-// shedsLeadership reports whether the node is draining, or its system clock is far off. Leaders call webhooks, push services and S3, and
+// shedsLeadership reports whether the node steps aside, or its system clock is far off. Leaders call webhooks, push services and S3, and
 // libraries check and sign those requests with the system clock.
 func (n *Node) shedsLeadership() bool {
-	return n.draining.Load() || n.clock.Status().Outvoted && !sabotage.OwnClock()
+	return n.stepsAside() || n.clock.Status().Outvoted && !sabotage.OwnClock()
 }
 
 // Resume cancels a drain and accepts clients again.

@@ -96,7 +96,7 @@ func (n *base) acceptsClients(s shard.Node) bool {
 func (n *Node) sampleHealth(s *health.Sample) {
 	s.Leads, s.NodeFrames, s.Log = slices.ContainsFunc(n.host.Groups(), n.host.IsLeader), n.peers.NodeFrames(), n.host.LogStats()
 	s.Reads, s.CPUTime = n.stores.State.TakeReadStats(), n.how.Machine.CPU.Time()
-	s.ResponseBytes, s.Draining = n.peers.ResponseBytes(), n.draining.Load()
+	s.ResponseBytes, s.Draining = n.peers.ResponseBytes(), n.stepsAside()
 	if _, due := n.health.SelfTest(); due {
 		n.selfTests.Notify()
 	}

@@ -308,7 +308,7 @@ type guarded struct {
 	full  func() bool
 	meter *placement.Meter
 	late  *lateRequests
-	agent *membership.Agent
+	early func(g shard.GroupID, cmd []byte) bool // see [Node.refusesUntilRaised]
 	limit *overload.Limiter
 }
 
@@ -319,7 +319,7 @@ func (h guarded) Propose(g shard.GroupID, cmd []byte, done func(fsm.Result, erro
 		done(fsm.Result{}, errDiskFull)
 		return
 	}
-	if h.awaitsRaise(g, cmd) {
+	if h.early(g, cmd) {
 		done(fsm.Result{}, errNotRaised)
 		return
 	}

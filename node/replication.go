@@ -69,7 +69,7 @@ func (n *Node) openReplication(listener net.Listener) (_, _ net.Listener, err er
 	}
 	n.late.metric = n.metrics.LateRequests()
 	n.overload = overload.New(n.leaderJobs().Read, n.metrics.ChannelBusy())
-	local := n.traceFanOut(router.LocalOf(guarded{n.host, n.reserve.Full, &n.meter, &n.late, n.agent, n.overload}))
+	local := n.traceFanOut(router.LocalOf(guarded{n.host, n.reserve.Full, &n.meter, &n.late, n.refusesUntilRaised, n.overload}))
 	if err := n.connectPeers(peer.DefaultConfig(), n.identity(), n.agent, local, n.answer, n.irrelevant); err != nil {
 		return nil, nil, err
 	}
@@ -362,7 +362,7 @@ func (n *Node) status() shard.NodeStatus {
 	return shard.NodeStatus{
 		Moves: n.mover.Status(), Erasures: erasures, ErasureMS: oldest.Milliseconds(), EraseWithinMS: n.cfg.Storage.EraseWithin.Milliseconds(),
 		Level: uint32(fsm.LevelMax), Version: n.how.Version, UptimeMS: time.Since(n.started).Milliseconds(), IndexAtRisk: n.search.PurgeAtRisk(),
-		Ready: n.Ready(), Stopping: n.stopping.Load() || n.draining.Load(), KeyIDs: n.secrets.KeyIDs(), Load: n.meter.Load(n.agent.Map(), time.Now()),
+		Ready: n.Ready(), Stopping: n.stopping.Load() || n.stepsAside(), KeyIDs: n.secrets.KeyIDs(), Load: n.meter.Load(n.agent.Map(), time.Now()),
 		BeforeSend: n.beforeSend.Fingerprint(), Late: n.late.status(), Clock: shard.ClockStatus(n.clock.Status()), Email: n.mailer.Status(),
 		FreeBytes: int64(n.reserve.Free()), DiskFull: n.reserve.Full(), LogBytes: n.stores.Logs.Stats().Bytes, Bucket: n.bucketStatus(),
 		IndexBehindMS: n.search.Behind().Milliseconds(), ScrubOverdueMS: n.scrub.Overdue().Milliseconds(), Backup: n.archives.Continuous(),

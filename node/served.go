@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
@@ -15,6 +16,17 @@ const servedPoll = 100 * time.Millisecond
 // AwaitsUpgrade reports whether the cluster's feature level is below [fsm.LevelServed]. The process is then not ready, and serves only
 // probes and operators. It still takes part in Raft and answers its peers, because nodes of the previous release may be serving users.
 func (n *base) AwaitsUpgrade() bool { return n.router.Level() < fsm.LevelServed }
+
+// stepsAside reports whether the other nodes should take this node's clients and leaderships: it is draining, or it awaits the upgrade
+// while nodes of the previous release are serving users.
+func (n *Node) stepsAside() bool {
+	servesUsers := func(other shard.Node) bool {
+		return fsm.Level(other.Level) == fsm.LevelServed && other.ID != n.self && n.pool.Up(other.ID)
+	}
+	m := n.router.Map()
+	othersServe := m != nil && n.AwaitsUpgrade() && slices.ContainsFunc(m.Nodes, servesUsers)
+	return n.draining.Load() || othersServe
+}
 
 // whenServed is like [base.background], for work that must wait until users are served. Package leaderjob waits by itself.
 func (n *base) whenServed(name string, fn func(ctx context.Context)) {
@@ -33,13 +45,22 @@ var errNotRaised = &chat.Error{
 	Msg: "the Raft group is still switching to the cluster's feature level: try again shortly",
 }
 
-// awaitsRaise reports whether a command would be applied by the rules of a level that is not served, although the cluster serves users.
-// Raft groups are raised after the cluster, and new ones start at level 1. Commands for a whole group continue, such as those of a slot
-// move, which blocks the raise.
-func (h guarded) awaitsRaise(g shard.GroupID, cmd []byte) bool {
-	if h.Level(g) >= fsm.LevelServed || g == shard.Meta {
+// awaitsRaise reports whether a Raft group is about to be raised to the served level. Groups are raised after the cluster, and new ones start
+// at level 1. A slot move blocks the raise for as long as it lasts, so its groups do not wait for it. Only the previous release lets a move
+// span the cluster's raise.
+func (n *Node) awaitsRaise(g shard.GroupID) bool {
+	if n.host.Level(g) >= fsm.LevelServed || g == shard.Meta || n.AwaitsUpgrade() {
 		return false
 	}
-	_, forUsers, _ := fsm.KeyOf(cmd) // a malformed command is rejected later
-	return forUsers && h.agent.Level() >= fsm.LevelServed && h.IsLeader(g)
+	_, moving := n.router.Map().MoveOf(g)
+	return !moving
+}
+
+// refusesUntilRaised reports whether a user's command must wait for the raise of its Raft group. Commands for a whole group need not.
+func (n *Node) refusesUntilRaised(g shard.GroupID, cmd []byte) bool {
+	if !n.awaitsRaise(g) {
+		return false
+	}
+	_, forUser, _ := fsm.KeyOf(cmd) // a malformed command is rejected later
+	return forUser && n.host.IsLeader(g)
 }

@@ -10,8 +10,7 @@ import (
 // deltaNodesMin is the cluster size from which a delta is worth its signature. A smaller map has only a few chunks.
 const deltaNodesMin = 32
 
-// fetchMap requests a node's map as a difference from have, which may be nil. An older release ignores the signature and
-// returns the whole map.
+// fetchMap requests a node's map as a difference from have, which may be nil.
 func (p *Pool) fetchMap(ctx context.Context, node shard.NodeID, have *shard.Map) (*shard.Map, error) {
 	if have != nil && len(have.Nodes) >= deltaNodesMin {
 		base := shard.Chunk(have.Append(nil))

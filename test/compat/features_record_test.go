@@ -239,12 +239,12 @@ func (r recorder) writeThreadAndDrafts() {
 
 // writeEncrypted writes an end-to-end encrypted conversation and returns a recovery code of ann.
 func (r recorder) writeEncrypted() string {
-	r.run("bob", "send", "--private", "--to", "bob", "A note to myself") // creates bob's device
-	r.run("ann", "create", "plans", "--private", "--member", "bob", "--title", "Our plans")
-	r.run("ann", "send", "--private", "plans", "Meet at noon")
-	r.run("bob", "send", "--private", "plans", "Where is the money?")
-	r.run("ann", "send", "--private", "plans", "See the note", "--file", r.file("note.txt", secretText))
-	return strings.TrimSpace(r.run("ann", "device", "recovery"))
+	r.run("bob", "send", "--encrypted", "--to", "bob", "A note to myself") // creates bob's device
+	r.run("ann", "conversation", "create", "plans", "--encrypted", "--member", "bob", "--title", "Our plans")
+	r.run("ann", "send", "--encrypted", "plans", "Meet at noon")
+	r.run("bob", "send", "--encrypted", "plans", "Where is the money?")
+	r.run("ann", "send", "--encrypted", "plans", "See the note", "--file", r.file("note.txt", secretText))
+	return strings.TrimSpace(r.run("ann", "account", "device", "recovery"))
 }
 
 // writeExports writes one export of each kind and returns the summaries that the release prints for them.
@@ -255,7 +255,7 @@ func (r recorder) writeExports(level fsm.Level) map[string]any {
 		kind, what string
 	}
 	sources := map[string]source{
-		"conversation": {operator, "conversation", conversation}, "user": {operator, "user", "ann"}, "private": {"ann", "private", "plans"},
+		"conversation": {operator, "conversation", conversation}, "user": {operator, "user", "ann"}, "private": {"ann", "encrypted", "plans"},
 	}
 	if level >= fsm.Level4 {
 		sources["channel"], sources["imported"] = source{operator, "conversation", "news"}, source{operator, "conversation", "lobby"}

@@ -3,6 +3,8 @@
 package compat
 
 import (
+	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -28,7 +30,7 @@ func runStoredCluster(t *testing.T, data release, binary string) *clustertest.Cl
 }
 
 // TestRolloutOverAnUnfinalizedCluster begins a rolling upgrade of a cluster that runs the previous release, but at the level before it. The
-// first upgraded node stops the rollout, and the others keep serving, even where it leads. It can be rolled back. Finalizing raises the
+// first upgraded node stops the rollout, and leaves its work to the others. It can be rolled back. Finalizing raises the
 // cluster only to the level that both versions support.
 func TestRolloutOverAnUnfinalizedCluster(t *testing.T) {
 	t.Parallel()
@@ -48,10 +50,11 @@ func TestRolloutOverAnUnfinalizedCluster(t *testing.T) {
 	}
 	restart(now)
 	refusesUsers(t, c, upgraded)
-	for _, group := range []string{"1", "2"} {
-		clustertest.Until(t, "the upgraded node leads", func() error { return tryCommand(t, c, upgraded, "groups", "transfer-leadership", group, upgraded.ID) })
-		send(other)
-	}
+	awaitReport(t, c, other, "the upgraded node has stepped aside", func(r admin.ClusterReport) bool {
+		leaderless := slices.ContainsFunc(r.Groups, func(g admin.GroupReport) bool { return g.Leader == "" })
+		return r.Nodes[0].Draining && r.Nodes[0].Leads == 0 && !leaderless
+	})
+	send(other)
 	if log := upgraded.Log(); !strings.Contains(log, "started, and waits for chatnode upgrade --finalize") || !strings.Contains(log, "reinstall") {
 		t.Errorf("the upgraded node does not say what to do:\n%s", log)
 	}
@@ -67,6 +70,34 @@ func TestRolloutOverAnUnfinalizedCluster(t *testing.T) {
 	send(upgraded)
 	restart(old.binary)
 	c.WaitHealthy(t)
+}
+
+// TestMoveThatSpansTheRaise has the previous release finalize during a paused slot move, which keeps two Raft groups at the old level. They
+// still take writes after the upgrade, and are raised when the move has ended.
+func TestMoveThatSpansTheRaise(t *testing.T) {
+	t.Parallel()
+	require.Extended(t)
+	old := previousRelease(t)
+	c, peers := storedCluster(t, releaseAt(t, fsm.LevelServed-1))
+	first := c.Nodes[0]
+	for _, n := range c.Nodes {
+		n.Binary = old.binary
+		n.Launch(t, peers...)
+	}
+	c.WaitHealthy(t)
+	request{operator, "POST", "/v1/admin/upgrade", fmt.Sprintf(`{"level":%d}`, fsm.LevelServed)}.must(t, c, first) // waits in vain for the two groups
+	for _, n := range c.Nodes {
+		n.Stop(t)
+		n.Binary = now
+		n.Launch(t)
+		c.WaitHealthy(t)
+	}
+	_, err := dial(t, c, owner, first.URL()).Send(t.Context(), client.Message{Conv: conversation, Text: "more"})
+	noError(t, err)
+	request{operator, "POST", admin.GroupsPath + "resume", "{}"}.must(t, c, first)
+	awaitReport(t, c, first, "the raise of all groups", func(r admin.ClusterReport) bool {
+		return !slices.ContainsFunc(r.Groups, func(g admin.GroupReport) bool { return fsm.Level(g.Level) != fsm.LevelServed })
+	})
 }
 
 // TestTooOldNodes builds the release before the previous one, and the first. A current node does not start beside them, and leaves its data

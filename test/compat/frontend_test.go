@@ -59,14 +59,14 @@ func TestReleasedClientsOnFrontends(t *testing.T) {
 	c.WaitHealthy(t)
 	talk.goesOn(t)
 	for _, off := range []string{"--off=false", "--off"} {
-		command(t, c.Nodes[0], "drain", first.ID, off, "--addr", c.Nodes[0].URL(), "--token", c.AdminToken(t))
+		command(t, c.Nodes[0], "nodes", "drain", first.ID, off, "--addr", c.Nodes[0].URL(), "--token", c.AdminToken(t))
 	}
 	talk.goesOn(t)
 	first.Stop(t)
 	first.Start(t)
 	raise(t, c)
 	talk.goesOn(t)
-	command(t, c.Nodes[0], "certs", "enable", "--wait", "5m", "--addr", c.Nodes[0].URL(), "--token", c.AdminToken(t))
+	command(t, c.Nodes[0], "cluster", "certs", "enable", "--wait", "5m", "--addr", c.Nodes[0].URL(), "--token", c.AdminToken(t))
 	talk.goesOn(t)
 	talk.end(t)
 }

@@ -67,7 +67,7 @@ func (r recorder) writeLevel4() (incomingWebhook string) {
 	var delivered atomic.Bool
 	receiver := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { delivered.Store(true) }))
 	r.t.Cleanup(receiver.Close)
-	r.run(operator, "changes", "enable")
+	r.run(operator, "cluster", "changes", "enable")
 	request{operator, "PUT", "/v1/admin/webhooks/archive", fmt.Sprintf(`{"url":%q}`, receiver.URL)}.must(r.t, r.c, r.n)
 	incomingWebhook = writeLevel4(r.t, r.c, r.n)
 

@@ -63,7 +63,7 @@ func (a *app) finalize(cmd *cobra.Command, level uint32, asJSON bool) error {
 	if asJSON {
 		return cli.WriteJSON(a.Stdout, req)
 	}
-	return a.Printf("the cluster uses feature level %d now; older versions can no longer start in this cluster\n", level)
+	return a.Printf("the cluster uses feature level %d now; versions without that level can no longer start in this cluster\n", level)
 }
 
 func (r view) writeUpgrade(w io.Writer) error {
