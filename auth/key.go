@@ -20,7 +20,7 @@ const (
 )
 
 // NewKey returns a new API key for a bot. The key ends with random bytes, so that an attacker cannot reconstruct the key
-// from a leaked auth secret. Nodes of release 0.2.0 ignore those bytes.
+// from a leaked auth secret.
 func (s *HS256) NewKey(cluster string, t SessionToken) string {
 	var random [keyRandomBytes]byte
 	_, _ = rand.Read(random[:]) // never fails

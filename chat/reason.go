@@ -3,7 +3,7 @@ package chat
 import "errors"
 
 // Reason identifies the cause of an error more precisely than its [Code], so that a client can explain the error in the user's language.
-// An error has no reason if its code is explanation enough, or if it comes from an older node. Later releases may add reasons, so fall
+// An error has no reason if its code is explanation enough. Later releases may add reasons, so fall
 // back to the code for an unknown reason.
 type Reason string
 

@@ -426,11 +426,11 @@ type CreateRequest struct {
 	Policy      chat.HistoryPolicy
 	MembersMax  uint64 // The member limit: at most 500 for a group, and 100,000 for a channel.
 	Members     []chat.Change
-	Text        string           // For an end-to-end encrypted conversation (conv begins with d~~): the signed statement of its first key.
-	Boxes       []chat.Box       // For an end-to-end encrypted conversation: one wrapped key for each member.
-	Listed      bool             // Set to true to create a public channel that is in the channel directory.
-	Data        chat.Data        // The application's custom data.
-	Permissions chat.Permissions // Requires feature level 4.
+	Text        string     // For an end-to-end encrypted conversation (conv begins with d~~): the signed statement of its first key.
+	Boxes       []chat.Box // For an end-to-end encrypted conversation: one wrapped key for each member.
+	Listed      bool       // Set to true to create a public channel that is in the channel directory.
+	Data        chat.Data  // The application's custom data.
+	Permissions chat.Permissions
 }
 
 // Type implements [Request].
@@ -577,7 +577,7 @@ type AlterRequest struct {
 	Archived     *bool              // Archives a channel for everyone, which makes it read-only, or restores it.
 	Fields       chat.AlterFields   // Selects the fields of Settings to change.
 	Settings     chat.Settings
-	Permissions  chat.Permissions // Requires feature level 4.
+	Permissions  chat.Permissions
 }
 
 // Type implements [Request].

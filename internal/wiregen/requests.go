@@ -26,7 +26,7 @@ var (
 	toggle    = pointer(boolean).refuseNull()
 )
 
-const permissionsField = "Permissions chat.Permissions // Requires feature level 4.\n"
+const permissionsField = "Permissions chat.Permissions\n"
 
 // requests are the frames of clients. Rows are written in the order in which they stand.
 var requests = []*object{

@@ -45,7 +45,6 @@ func (s *Mail) answerReset(ctx context.Context, address, locale string) error {
 	case s.resets(&m, address):
 		return s.enqueue(ctx, m.Account.User, pendingMail{Reset: true, Message: email.Message{To: address, Locale: locale}})
 	case m.Verified(address) && m.To() != "" && s.ssoName(&m) != "":
-		// The outbox gets the finished text, because a leader of an older release would drop a Reset that it cannot make a link for.
 		return s.enqueue(ctx, m.Account.User, pendingMail{Message: s.ssoReminder(&m, address, locale)})
 	}
 	return nil

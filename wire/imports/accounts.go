@@ -23,7 +23,6 @@ type Account struct {
 	Name     string      `json:"name,omitempty"`
 	Disabled bool        `json:"disabled,omitempty"`
 
-	// The remaining fields take effect from feature level 5. Release 0.4.0 rejects them.
 	Email  string `json:"email,omitempty"`
 	AsOfMS int64  `json:"as_of,omitempty"`  // when this description was true; an older one than the last changes nothing; 0 implies Latest
 	Latest bool   `json:"latest,omitempty"` // the description is current, whatever AsOfMS says
@@ -31,9 +30,9 @@ type Account struct {
 
 	SlackID string `json:"slack_id,omitempty"` // lets incoming webhooks mention the user by this ID, unless another user already has it
 
-	Guest bool `json:"guest,omitempty"` // requires feature level 6
+	Guest bool `json:"guest,omitempty"`
 
-	Picture *Picture `json:"picture,omitempty"` // requires feature level 9; see [AccountsPage.Pictures]
+	Picture *Picture `json:"picture,omitempty"` // see [AccountsPage.Pictures]
 }
 
 // Picture is the profile picture of an [Account]. It replaces only an earlier imported one.
@@ -64,14 +63,14 @@ type AccountState struct {
 	Status    Status      `json:"status"`
 	Claimable bool        `json:"claimable,omitempty"` // the account is imported and enabled, and is waiting for its first password
 
-	// Disabled is the stored state of an account with the status [Imported]. Older servers omit it.
+	// Disabled is the stored state of an account with the status [Imported].
 	Disabled *bool `json:"disabled,omitempty"`
 	// SameOrigin reports, for the status [Deleted], whether the deleted account was imported for this person. It is nil if that is unknown.
 	SameOrigin *bool `json:"same_origin,omitempty"`
 
 	Changes Changes `json:"changes,omitzero"`
 
-	// EmailOwner is, in a dry run, another account that has [Account.Email]. It may belong to the same person. Older servers omit it.
+	// EmailOwner is, in a dry run, another account that has [Account.Email]. It may belong to the same person.
 	EmailOwner    chat.UserID `json:"email_owner,omitempty"`
 	EmailVerified bool        `json:"email_verified,omitempty"` // that account has verified the address
 
@@ -98,7 +97,7 @@ const (
 	InUse       Outcome = "in_use"      // another account has the address, or this one has too many
 	Malformed   Outcome = "malformed"   // the address or the picture is not valid
 	Protected   Outcome = "protected"   // the account has an administrative role
-	Unsupported Outcome = "unsupported" // the cluster is below feature level 5, or 9 for a picture
+	Unsupported Outcome = "unsupported" // no supported server returns it
 )
 
 // AccountsPage is a part of the list of accounts that imports have created or used. A page can be empty without being the last.
@@ -124,7 +123,7 @@ type KnownAccount struct {
 	Claimable bool        `json:"claimable,omitempty"`
 	Deleted   bool        `json:"deleted,omitempty"`
 
-	// Guest is the last imported value of [Account.Guest]. Repeating it does not convert the account. Older servers omit it.
+	// Guest is the last imported value of [Account.Guest]. Repeating it does not convert the account.
 	Guest *bool `json:"guest,omitempty"`
 	// Dormant means that an import has disabled the account of a member, and that no one has claimed it.
 	Dormant bool `json:"dormant,omitempty"`

@@ -29,10 +29,10 @@ type Batch struct {
 	Entries []Entry  `json:"entries"`        // each becomes exactly one entry, starting at the sequence number After+1
 	Last    bool     `json:"last,omitempty"` // completes the import, so that members can write
 
-	// Extend applies the batch even if the import is complete, or if other entries follow After. It requires feature level 5. The entries are
+	// Extend applies the batch even if the import is complete, or if other entries follow After. The entries are
 	// then appended at the end, and a target above After refers to an entry of this batch, numbered from After+1.
 	Extend bool `json:"extend,omitempty"`
-	// AsOfMS is the time of the data that has been imported. The server keeps the highest value. It requires feature level 5.
+	// AsOfMS is the time of the data that has been imported. The server keeps the highest value.
 	AsOfMS int64 `json:"as_of,omitempty"`
 }
 
@@ -50,7 +50,7 @@ const (
 	Pin      Type = "pin"      // pins the message Target
 )
 
-// The types of entries that require feature level 5.
+// The types of entries that extend an import.
 const (
 	Edit    Type = "edit"    // replaces Text, ContentType and Mentions of the message Target
 	Unreact Type = "unreact" // removes the reaction Text from the message Target
@@ -91,13 +91,13 @@ type Entry struct {
 	Topic      string   `json:"topic,omitempty"`
 	Public     bool     `json:"public,omitempty"`      // everyone can read the channel and find it in the directory
 	AdminsOnly bool     `json:"admins_only,omitempty"` // only admins can post
-	MembersMax uint32   `json:"members_max,omitempty"` // the member limit; requires feature level 5
-	Archived   bool     `json:"archived,omitempty"`    // archives the channel, but later entries are still imported; requires feature level 5
+	MembersMax uint32   `json:"members_max,omitempty"` // the member limit
+	Archived   bool     `json:"archived,omitempty"`    // archives the channel, but later entries are still imported
 
-	Set []Setting `json:"set,omitempty"` // the settings to change even if their values are empty or false; requires feature level 5
-	Ref uint64    `json:"ref,omitempty"` // identifies a message in the other system, even after its deletion; requires feature level 5
+	Set []Setting `json:"set,omitempty"` // the settings to change even if their values are empty or false
+	Ref uint64    `json:"ref,omitempty"` // identifies a message in the other system, even after its deletion
 
-	Permissions chat.Permissions `json:"permissions,omitzero"` // except Post, which AdminsOnly sets; requires feature level 7
+	Permissions chat.Permissions `json:"permissions,omitzero"` // except Post, which AdminsOnly sets
 }
 
 // Member assigns a role to a user.

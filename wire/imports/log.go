@@ -2,7 +2,7 @@ package imports
 
 import "github.com/chatnode/chatnode/chat"
 
-// This file defines the reads with which an importer finds out what a later export adds. They require feature level 5.
+// This file defines the reads with which an importer finds out what a later export adds.
 
 // ListPath is the route that returns a [List]. The query parameter `after` takes [List.Next].
 const ListPath = "/v1/admin/import"

@@ -30,7 +30,6 @@ type Terms struct {
 	AfterMS  int64         // inclusive lower bound on the timestamp
 	BeforeMS int64         // exclusive upper bound on the timestamp; 0 for none
 
-	// Nodes know the following fields from feature level 5.
 	Conditions []Condition // all must hold, except that one in: is enough
 	Languages  []string    // the languages of the word forms
 	Self       chat.UserID // the user who searches
