@@ -42,6 +42,10 @@ func decompress(body []byte, contentEncoding string) ([]byte, error) {
 
 // toUTF8 converts text from the encoding that its byte order mark or else the charset declares. The default is UTF-8.
 func toUTF8(text, charset string) (string, error) {
+	// Some HTTP libraries label every body as Latin-1. Text in a legacy encoding is hardly ever valid UTF-8, except in ISO-2022-JP.
+	if textfile.Check([]byte(text)) == nil && !strings.Contains(charset, "2022") {
+		charset = ""
+	}
 	declared, err := htmlindex.Get(cmp.Or(charset, "utf-8"))
 	if err != nil {
 		return "", chat.E(op, chat.InvalidUTF8, fmt.Sprintf("the charset %+.40q is unknown: send it as UTF-8, and declare charset=utf-8", charset), nil)

@@ -57,6 +57,8 @@ var requests = []struct{ name, contentType, body, want string }{
 	{"repeated field", form, "text=a&text=b", "a\n\n[Cannot be shown: repeated field text]"},
 	{"nested fields", form, "text=a&attachments%5B0%5D%5Btext%5D=b", "a\n\n[Cannot be shown: form fields that are not JSON]"},
 	{"declared Windows-1252", "application/json; charset=windows-1252", "{\"text\":\"Gr\xf6\xdfe 5 \x80\"}", "Größe 5 €"},
+	{"UTF-8 labeled as Latin-1", "application/json; charset=ISO-8859-1", `{"text":"café"}`, "café"},
+	{"unknown label", "application/json; charset=nonsense", `{"text":"hi"}`, "hi"},
 	{"Latin-1 in a form", form + "; charset=ISO-8859-1", "payload=" + url.QueryEscape("{\"text\":\"caf\xe9\"}"), "café"},
 	{"Latin-1 in a form without encoding", form + "; charset=ISO-8859-1", "text=caf\xe9+%E9", "café é"},
 	{"UTF-16 with a byte order mark", "application/json; charset=utf-8", wide("\xff\xfe", `{"text":"hi"}`), "hi"},
