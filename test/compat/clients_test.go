@@ -28,6 +28,13 @@ var notForToday = []string{
 	"TestRemoveAndReplace",
 	"TestSingleNodePostponesDeletions",
 
+	// These use earlier spellings of commands, which the manual of the release did not present as current.
+	"TestFollowingCommandsSurviveAClockJump",
+	"TestJoinTokenIsReplaced",
+	"TestLinksOfOperators",
+	"TestPeopleByCommands",
+	"TestStatusSaysHowItIs",
+
 	"TestPythonClientTypes", // only type-checks the released example
 }
 
