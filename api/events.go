@@ -110,7 +110,7 @@ func (t *stream) fill(on *subscription.Stream) (ended bool, err error) {
 		}
 		t.add(&e)
 		if e.Err != nil {
-			return true, nil
+			return true, nil //nolint:nilerr // the client gets the error as the last event
 		}
 	}
 	t.ready.Notify() // continue after the buffer has been written

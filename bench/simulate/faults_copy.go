@@ -73,7 +73,7 @@ func (r *run) countCopies(p *place) (stop func()) {
 
 // addCopies adds the fault "copy" to the plans that can send table files.
 func (p *plan) addCopies(ownFaults bool) {
-	if ownFaults && p.nodes > 1 && !p.beyondModel && p.logStore == "segment" {
+	if sendsTables := p.nodes > 1 && p.logStore == "segment"; ownFaults && sendsTables && !p.beyondModel {
 		p.faults = append(p.faults, named("copy")...)
 	}
 	if p.needs(tableCopies) {

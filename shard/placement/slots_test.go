@@ -216,8 +216,10 @@ func TestMeter(t *testing.T) {
 	}
 	// 3,750 samples are expected, and their deviation is 60.
 	load := meter.Load(m, now.Add(100*time.Second))
-	if len(load.Hot) != 1 || load.Hot[0].Slot != slot || load.Hot[0].Rate < 500 || load.Hot[0].Rate > 700 ||
-		!slices.Equal(load.Groups, []shard.GroupLoad{{Group: m.GroupOf(slot), Rate: load.Hot[0].Rate}}) {
+	if len(load.Hot) != 1 || load.Hot[0].Slot != slot {
+		t.Fatalf("slot %d is not the hot one: %+v", slot, load)
+	}
+	if rate := load.Hot[0].Rate; rate < 500 || rate > 700 || !slices.Equal(load.Groups, []shard.GroupLoad{{Group: m.GroupOf(slot), Rate: rate}}) {
 		t.Errorf("600 commands a second to slot %d: %+v", slot, load)
 	}
 	asked := 0
@@ -229,7 +231,8 @@ func TestMeter(t *testing.T) {
 		return int64(last-first+1) << 20
 	})
 	load = meter.Load(m, now.Add(time.Hour))
-	if len(load.Hot) > 0 || !slices.Equal(load.Large, []shard.SlotBytes{{Slot: 77, Bytes: 1 << 30}}) || load.Groups[0].Bytes == 0 || asked > 100 {
+	measured := slices.Equal(load.Large, []shard.SlotBytes{{Slot: 77, Bytes: 1 << 30}}) && load.Groups[0].Bytes > 0
+	if len(load.Hot) > 0 || !measured || asked > 100 {
 		t.Errorf("an hour later, after %d estimates: %+v", asked, load)
 	}
 }
@@ -245,7 +248,8 @@ func TestLoadNamesOnlyOwnGroups(t *testing.T) {
 	meter.MeasureSizes(g.Map, []shard.GroupID{busy, busy%8 + 1}, func(shard.GroupID, shard.Slot, shard.Slot) int64 { return 1000 })
 	load := meter.Load(g.Map, now.Add(time.Minute))
 	one := g.measured(load)
-	if len(load.Groups) != 2 || one.Rate == 0 || one.Groups[busy].Rate != one.Rate || one.Groups[busy].Bytes != 1000 {
+	allInOne := one.Rate > 0 && one.Groups[busy].Rate == one.Rate
+	if len(load.Groups) != 2 || !allInOne || one.Groups[busy].Bytes != 1000 {
 		t.Fatalf("the load %+v has the weights %+v", load, one)
 	}
 

@@ -70,7 +70,8 @@ func writeCluster(t *testing.T, old release) {
 	dir := t.TempDir()
 	for _, n := range c.Nodes {
 		n.Wait(t)
-		noError(t, errors.Join(os.RemoveAll(filepath.Join(n.Dir, "clock")), os.Rename(n.Dir, filepath.Join(dir, n.ID)))) // see [unpack]
+		noError(t, os.RemoveAll(filepath.Join(n.Dir, "clock"))) // see [unpack]
+		noError(t, os.Rename(n.Dir, filepath.Join(dir, n.ID)))
 	}
 	pack(t, dir, stored(old, "cluster.tgz"))
 	noError(t, os.WriteFile(stored(old, "cluster.json"), append(entries, '\n'), 0o644))
@@ -79,14 +80,16 @@ func writeCluster(t *testing.T, old release) {
 // startPausedMove pauses a slot move that has just begun. It moves the slot back and forth until the pause comes in time.
 func startPausedMove(t *testing.T, c *clustertest.Cluster) {
 	t.Helper()
-	steer := func(verb, body string) error {
+	steer := func(verb, body string) {
 		_, _, err := ask(t, c, c.Nodes[0], operator, "POST", admin.GroupsPath+verb, body)
-		return err
+		noError(t, err)
 	}
 	to := 0
 	clustertest.Until(t, "a paused move", func() error {
 		to = to%2 + 1
-		noError(t, errors.Join(steer("resume", "{}"), steer("move", fmt.Sprintf(`{"conv":%q,"to":%d}`, conversation, to)), steer("pause", "{}")))
+		steer("resume", "{}")
+		steer("move", fmt.Sprintf(`{"conv":%q,"to":%d}`, conversation, to))
+		steer("pause", "{}")
 		var moves []admin.MoveReport
 		awaitReport(t, c, c.Nodes[0], "the move stands or has ended", func(r admin.ClusterReport) bool {
 			moves = r.Slots.Moves
