@@ -26,8 +26,10 @@ type Upgrade struct {
 // upgradeOf determines the available upgrade. It omits the descriptions of feature levels that this node's version does
 // not know.
 func upgradeOf(m *shard.Map, answers map[shard.NodeID]answer, fronts []frontends.Frontend) Upgrade {
-	u := Upgrade{Brings: []string{}, Missing: []string{}}
+	const served = uint32(fsm.LevelServed)
+	u, previousRuns := Upgrade{Brings: []string{}, Missing: []string{}}, false
 	for _, a := range answers {
+		previousRuns = previousRuns || a.err == nil && a.status.Level == served
 		if a.err == nil && a.status.Level > max(m.Level, u.To) {
 			u.To = a.status.Level
 		}
@@ -35,11 +37,10 @@ func upgradeOf(m *shard.Map, answers map[shard.NodeID]answer, fronts []frontends
 	if u.To == 0 {
 		return u
 	}
-	u.Missing = missing(m, answers, fronts, u.To)
-	const served = uint32(fsm.LevelServed)
-	if m.Level < served && len(u.Missing) > 0 { // a rolling upgrade has begun although the previous one was never finalized
-		u.To, u.Missing = served, missing(m, answers, fronts, served)
+	if m.Level < served && previousRuns { // a rolling upgrade has begun although the previous one was never finalized
+		u.To = served
 	}
+	u.Missing = missing(m, answers, fronts, u.To)
 	for l := max(fsm.Level(m.Level)+1, fsm.LevelServed); l <= min(fsm.Level(u.To), fsm.LevelMax); l++ {
 		u.Brings = append(u.Brings, fmt.Sprintf("level %d: %s", l, l.Brings()))
 	}
@@ -70,7 +71,7 @@ func missing(m *shard.Map, answers map[shard.NodeID]answer, fronts []frontends.F
 			out = append(out, fmt.Sprintf("front-end %s supports only feature level %d: upgrade it or stop it", f.ID, f.Level))
 		}
 	}
-	// A Raft group is not raised during a slot move, and takes no writes between the cluster's raise to the served level and its own.
+	// A Raft group is not raised during a slot move, so it would serve users by the rules of the old level.
 	switch moving := len(m.Moves) > 0 || m.Balance.Wanted; {
 	case !moving || fsm.Level(m.Level) >= fsm.LevelServed:
 	case m.MovesPaused:
