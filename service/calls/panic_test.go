@@ -27,6 +27,29 @@ func TestMain(m *testing.M) {
 	}
 }
 
+// joinCall connects a user's browser to a call, and returns the call's ID.
+func joinCall(t *testing.T, s *Service, user chat.UserID, join Join) chat.Seq {
+	t.Helper()
+	from := &Caller{Who: auth.Principal{User: user, Expires: time.Now().Add(time.Hour)}, Device: "d"}
+	call, _, err := s.Join(t.Context(), from, join)
+	if err != nil {
+		t.Fatal(err)
+	}
+	browser, err := caller.New(caller.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(browser.Close)
+	answer, err := s.Offer(t.Context(), from, "", Offer{Conv: join.Conv, Call: call.ID, SeatID: join.ID, SDP: []byte(browser.Offer)})
+	if err == nil {
+		err = browser.Accept(answer.SDP)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return call.ID
+}
+
 // Two participants are in a call. A panic in one's connection ends only that connection. A panic in the check of the call's seats ends both.
 // After each, the participants can connect again.
 func TestPanicEndsOnlyItsConnections(t *testing.T) {
@@ -46,24 +69,7 @@ func TestPanicEndsOnlyItsConnections(t *testing.T) {
 	var callID chat.Seq
 	connect := func(user chat.UserID, seatID chat.ClientID) {
 		t.Helper()
-		from := &Caller{Who: auth.Principal{User: user, Expires: time.Now().Add(time.Hour)}, Device: "d"}
-		call, _, err := s.Join(t.Context(), from, Join{Conv: "r", ID: seatID, Call: callID})
-		if err != nil {
-			t.Fatal(err)
-		}
-		callID = call.ID
-		browser, err := caller.New(caller.Options{})
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(browser.Close)
-		answer, err := s.Offer(t.Context(), from, "", Offer{Conv: "r", Call: callID, SeatID: seatID, SDP: []byte(browser.Offer)})
-		if err == nil {
-			err = browser.Accept(answer.SDP)
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
+		callID = joinCall(t, s, user, Join{Conv: "r", ID: seatID, Call: callID})
 	}
 	await := func(n int) {
 		t.Helper()
