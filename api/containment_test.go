@@ -160,9 +160,7 @@ func TestStalledReadersShareABudget(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			if got := budget.Stats(); got.Closed != 4 || got.Bytes > got.BytesMax {
-				t.Errorf("got %+v, want four closed readers", got)
-			}
+			wait.True(t, "four readers are closed", func() bool { got := budget.Stats(); return got.Closed == 4 && got.Bytes <= got.BytesMax })
 			if status, body := get(t, url+"/v1/conversations/r/entries"); status != http.StatusOK || len(body) < chat.TextRunesMax {
 				t.Errorf("a client that reads got status %d and %d bytes", status, len(body))
 			}

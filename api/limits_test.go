@@ -196,6 +196,35 @@ func TestAnswersThatNobodyTakesEnd(t *testing.T) {
 	})
 }
 
+// Nine clients leave large pages unread, so further large pages wait until those clients count as stalled. Small pages and long polls of
+// the conversation list do not wait.
+func TestOnlyLargePagesWait(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, _, token := newServer(t, nil)
+		s.deps.Backlogs = backlog.New(256<<10, s.deps.Logger)
+		ann := newCaller(t, s, token("ann"))
+		ann.do("POST", "/v1/conversations", group).want(t, 201, "")
+		since, _ := ann.do("GET", "/v1/feed", "").body["token"].(string)
+		ann.sayLarge()
+		for range 9 {
+			client, closeAll := s.open(0)
+			defer closeAll()
+			fmt.Fprintf(client, "GET %s HTTP/1.1\r\nHost: node\r\nAuthorization: Bearer %s\r\n\r\n", roomEntries, ann.token)
+			synctest.Wait()
+		}
+		began := time.Now()
+		ann.do("GET", roomEntries+"?after=0&limit=1", "").want(t, 200, "")
+		ann.do("GET", "/v1/feed?wait=60s&token="+since, "").want(t, 200, "")
+		if took := time.Since(began); took != 0 {
+			t.Errorf("small reads waited for %v", took)
+		}
+		ann.do("GET", roomEntries, "").want(t, 200, "")
+		if took := time.Since(began); took < 900*time.Millisecond {
+			t.Errorf("a large page waited for only %v", took)
+		}
+	})
+}
+
 // TestBodiesThatDoNotCome: what was wrong with a body is told as it was.
 func TestBodiesThatDoNotCome(t *testing.T) {
 	tests := []struct {

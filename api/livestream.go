@@ -170,9 +170,15 @@ func (t *liveStream) leave() {
 // open opens the stream's view, and returns its first event.
 func (t *liveStream) open(ctx context.Context, open viewOpener) (first liveview.Event, err error) {
 	defer contain.Recover(t.s.deps.Logger, contain.LiveView, func(failure error) { err = failure })
-	return queries.ReadInTurn(ctx, t.s.deps.Shedder, func(context.Context) (first liveview.Event, err error) {
-		t.view, first, err = open(t.wake)
-		return first, err
+	return queries.ReadPaced(ctx, t.s.deps.Backlogs, func() (liveview.Event, int, error) {
+		view, first, err := open(t.wake)
+		t.view = view
+		return first, first.Bytes(), err
+	}, func() {
+		if t.view != nil {
+			t.view.Close(false)
+			t.view = nil
+		}
 	})
 }
 

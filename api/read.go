@@ -23,7 +23,7 @@ func timed[T any](c *call, read func(context.Context) (T, error)) (v T, err erro
 	ctx, cancel := context.WithTimeout(c.ctx(), c.s.cfg.ReadWait)
 	defer cancel()
 	if c.query.Has("wait") { // a long poll is a delivery
-		v, err = queries.ReadInTurn(ctx, c.s.deps.Shedder, read)
+		v, err = read(ctx)
 	} else {
 		v, err = queries.ReadOrShed(ctx, c.s.deps.Shedder, read)
 	}
@@ -32,9 +32,13 @@ func timed[T any](c *call, read func(context.Context) (T, error)) (v T, err erro
 
 // fetch answers a request as the WebSocket would.
 func (c *call) fetch(req wire.Request) (*wire.Reply, error) {
-	return timed(c, func(ctx context.Context) (*wire.Reply, error) {
+	read := func(ctx context.Context) (*wire.Reply, error) {
 		return queries.FetchFor(ctx, c.s.deps.Backend, &c.who, req)
-	})
+	}
+	if req.Type() != wire.History {
+		return timed(c, read)
+	}
+	return queries.ReadPaced(c.ctx(), c.s.deps.Backlogs, func() (*wire.Reply, int, error) { return queries.Sized(timed(c, read)) }, nil)
 }
 
 func (s *Server) info(c *call) error {
@@ -106,7 +110,10 @@ func (s *Server) poll(c *call, q reads.Query, wait time.Duration) error {
 		if err := c.reverify(); err != nil {
 			return err
 		}
-		got, err := timed(c, func(ctx context.Context) (reads.Page, error) { return router.Ask(ctx, s.deps.Backend, q) })
+		got, err := queries.ReadPaced(c.ctx(), s.deps.Backlogs, func() (reads.Page, int, error) {
+			page, err := timed(c, func(ctx context.Context) (reads.Page, error) { return router.Ask(ctx, s.deps.Backend, q) })
+			return page, queries.PageBytes(page.Entries), err
+		}, nil)
 		if err == nil { // reading a public channel succeeds even for a guest who has been removed
 			err = c.confineGuest()
 		}

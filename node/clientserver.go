@@ -14,6 +14,7 @@ import (
 
 	"github.com/chatnode/chatnode/api"
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/net/backlog"
 	"github.com/chatnode/chatnode/internal/net/connlimit"
 	"github.com/chatnode/chatnode/internal/net/origin"
 	"github.com/chatnode/chatnode/internal/ops/obs"
@@ -94,10 +95,10 @@ func (n *base) startClientServer(ctx context.Context, client net.Listener, feeds
 	deps := &session.Deps{
 		Clock: n.clock, Email: n.mailer != nil, EmailNotices: n.sendsEmailNotices(), Calls: n.cfg.Calls.Enabled(), GuestWrites: limits.guestWrites,
 		Backend: b, Marks: marks, Follow: n.follows.OpenList, Presence: n.present, Typing: n.typing, Verify: n.verifySocket,
-		Registry: session.NewRegistry(), Subscriptions: n.subscriptions(accesses), Writes: limits.writes, Sharing: sharing, Logger: n.log,
+		Registry: session.NewRegistry(), Subscriptions: n.subscriptions(accesses, limits.backlogs), Writes: limits.writes, Sharing: sharing, Logger: n.log,
 		Node: string(n.self), Sender: sender, Meter: n.metrics.Requests("ws"), Tracer: n.tracer, CPU: n.cpu, Shedder: queries.NewShedder(n.cpu, b),
+		Backlogs: limits.backlogs,
 	}
-	deps.Shedder.LimitMemory(n.cfg.Memory.usable())
 	n.sender = sender
 	n.startSSO()
 	if err := n.startCalls(deps); err != nil {
@@ -147,9 +148,9 @@ func (n *base) startClientServer(ctx context.Context, client net.Listener, feeds
 }
 
 // subscriptions returns the service behind WebSocket subscriptions, event streams, live views and the access checks of calls.
-func (n *base) subscriptions(accesses *subscription.Accesses) *subscription.Service {
+func (n *base) subscriptions(accesses *subscription.Accesses, backlogs *backlog.Budget) *subscription.Service {
 	return &subscription.Service{
-		Backend: backend{n.router}, Accesses: accesses, Registry: n.sessions, Presence: n.present, Logger: n.log, Clock: n.clock,
+		Backend: backend{n.router}, Accesses: accesses, Registry: n.sessions, Presence: n.present, Logger: n.log, Clock: n.clock, Backlogs: backlogs,
 		Tails: func(id chat.ConvID, live bool, moved func()) subscription.Tail {
 			return n.hub.OpenAndRead(id, live, moved)
 		},

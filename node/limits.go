@@ -34,8 +34,8 @@ func (c Config) rates() (r rates, err error) {
 	return r, nil
 }
 
-// backlogShare is the part of the memory that slow readers may hold. Their output is garbage once they are closed, so the heap needs a
-// multiple of it.
+// backlogShare is the part of the memory that stalled readers may hold. All readers may hold three times as much, and their output is
+// garbage once they are closed, so the heap needs a multiple of it.
 const backlogShare = 16
 
 // clientLimits returns the rate limiters, with the limits that all transports share.

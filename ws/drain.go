@@ -32,9 +32,6 @@ func (s *Server) SendAway(ctx context.Context, over time.Duration) {
 		if ahead := due - mono.Since(begin); ahead > drainStep && !mono.Sleep(ctx, ahead) {
 			return
 		}
-		if l.faulty.Load() { // it is closing already
-			continue
-		}
 		l.s.End(chat.ShuttingDn, "this node is draining; connect to another node", max(time.Millisecond, rand.N(drainRetry)), time.Now())
 	}
 }

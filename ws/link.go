@@ -55,8 +55,9 @@ type link struct {
 
 	receipts []uint64 // of the unanswered pings, oldest first; guarded by mu
 
+	shared []byte // the payload of the frame being written, if it is not copied; guarded by mu, but writeOn owns it while it runs
+
 	listed atomic.Bool // in the shard's list
-	faulty atomic.Bool // its work has panicked and may have left a lock held, so goroutines that serve other links avoid it
 }
 
 // Wake implements [session.Transport].
@@ -74,9 +75,6 @@ func (l *link) Admit(who *auth.Principal) error {
 
 // pump writes what the session has, as long as the socket takes it.
 func (l *link) pump(w *writer) {
-	if l.faulty.Load() {
-		return
-	}
 	defer contain.Recover(l.srv.deps.Logger, contain.WebSocket, l.abortAfterPanic)
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -92,17 +90,25 @@ func (l *link) pump(w *writer) {
 		if len(frame) == 0 {
 			return
 		}
-		if err := w.write(l.conn, frame); err != nil {
+		if l.shared != nil {
+			l.writeLater(slices.Clone(frame), false)
+		} else if err := w.write(l.conn, frame); err != nil {
 			l.broken()
 		} else if len(w.rest) > 0 {
-			l.writing = true
-			l.srv.wg.Add(1) // the link itself is still counted
-			go l.writeOn(w.keepRest(), w.partial())
+			l.writeLater(w.keepRest(), w.partial())
 		}
 	}
 }
 
-// next appends the next frame to dst, if there is one. The lock is held.
+// writeLater starts writeOn. The lock is held.
+func (l *link) writeLater(rest []byte, partial bool) {
+	l.writing = true
+	l.srv.wg.Add(1) // the link itself is still counted
+	go l.writeOn(rest, partial)
+}
+
+// next appends the next frame to dst, if there is one. Of a large frame that other links share, it appends only the header, and sets
+// l.shared. The lock is held.
 func (l *link) next(dst []byte) []byte {
 	switch {
 	case l.m == nil || l.closing:
@@ -124,7 +130,11 @@ func (l *link) next(dst []byte) []byte {
 	if f.Receipt != 0 { // before the frame, so that the pong precedes whatever the client sends after reading it
 		dst = l.appendPing(dst, f.Receipt)
 	}
-	dst = appendFrame(dst, websocket.TextMessage, f.Text)
+	if f.Shared && len(f.Text) > scratchBytes {
+		dst, l.shared = appendHeader(dst, websocket.TextMessage, len(f.Text)), f.Text
+	} else {
+		dst = appendFrame(dst, websocket.TextMessage, f.Text)
+	}
 	l.s.Release(f)
 	return dst
 }
@@ -136,7 +146,8 @@ func (l *link) writeOn(rest []byte, partial bool) {
 	defer contain.Recover(l.srv.deps.Logger, contain.WebSocket, l.abortAfterPanic)
 	for ; len(rest) > 0; partial = false {
 		l.countQueue()
-		err := l.conn.finishFrame(rest, partial)
+		err := l.conn.finishFrame(rest, l.shared, partial)
+		l.shared = nil
 		if errors.Is(err, backlog.ErrClosed) { // no bye frame can follow, because the socket is full and a frame is incomplete
 			l.conn.abort()
 			l.s.End(chat.SlowReader, err.Error(), 0, time.Now())
@@ -162,18 +173,12 @@ func (l *link) nextAfter(err error, dst []byte) []byte {
 	return dst
 }
 
-// countQueue counts the session's queue against the budget for slow readers.
-func (l *link) countQueue() {
-	queued, limits := l.s.Waiting(), l.srv.deps.SessionConfig
-	if queued >= limits.QueueBytesMax { // each running read may then wait with a page like the one that has filled the queue
-		queued *= 1 + limits.ReadersMax
-	}
-	l.conn.backlog.SetQueued(queued)
-}
+// countQueue counts the session's queue, and the pages behind it, against the budget for slow readers.
+func (l *link) countQueue() { l.conn.backlog.SetQueued(l.s.Waiting() + l.s.Held()) }
 
 // abortAfterPanic ends the link without a close frame, because another frame may be incomplete.
 func (l *link) abortAfterPanic(error) {
-	l.faulty.Store(true)
+	l.disconnected()
 	l.conn.abort()
 	l.s.End(chat.Internal, "", 0, time.Now())
 }
@@ -298,9 +303,6 @@ func (l *link) failed(err error) {
 
 // tick looks at the clock.
 func (l *link) tick(now time.Time) {
-	if l.faulty.Load() {
-		return
-	}
 	defer contain.Recover(l.srv.deps.Logger, contain.WebSocket, l.abortAfterPanic)
 	if l.conn.backlog.Counted() {
 		l.countQueue()

@@ -7,6 +7,7 @@ import (
 	"net"
 	"net/http"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -15,6 +16,7 @@ import (
 	"github.com/gorilla/websocket"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/net/backlog"
 	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
 	"github.com/chatnode/chatnode/wire"
@@ -61,43 +63,97 @@ func (p *pipes) dial(context.Context, string, string) (net.Conn, error) {
 	return &line{Conn: here}, nil
 }
 
-// paced runs a test with the limits of a node in a bubble; bob is logged in and
-// belongs to the conversation r, whose last entry is large.
-func paced(t *testing.T, test func(c *client, l *line)) {
+// piped starts a server in a bubble, with bob in the conversation r. The function that it returns logs him in on another device.
+func piped(t *testing.T, budget *backlog.Budget) (*sessiontest.Cluster, func(device string) *client) {
 	t.Helper()
-	synctest.Test(t, func(t *testing.T) {
-		cluster := sessiontest.New(t)
-		sc := session.DefaultConfig()
-		s, err := ws.New(context.WithoutCancel(t.Context()), ws.DefaultConfig(), ws.Deps{
-			Session: cluster.Deps(), SessionConfig: &sc, Origins: pages(t), Logger: slog.New(slog.DiscardHandler),
-		})
-		if err != nil {
-			t.Fatal(err)
-		}
-		port := &pipes{conns: make(chan net.Conn), done: make(chan struct{})}
-		h := &http.Server{Handler: s, ReadHeaderTimeout: time.Minute}
-		served := make(chan error)
-		go func() { served <- h.Serve(port) }()
-		defer func() {
-			s.Close()
-			_ = h.Close() // it ends with ErrServerClosed
-			<-served
-		}()
-		cluster.Room(t, "r", "bob")
-		cluster.Say(t, "r", 1, strings.Repeat("🙂", chat.TextRunesMax))
+	cluster := sessiontest.New(t)
+	sc, deps := session.DefaultConfig(), cluster.Deps()
+	deps.Backlogs, deps.Subscriptions.Backlogs = budget, budget
+	s, err := ws.New(context.WithoutCancel(t.Context()), ws.DefaultConfig(), ws.Deps{
+		Session: deps, SessionConfig: &sc, Origins: pages(t), Logger: slog.New(slog.DiscardHandler), Backlogs: budget,
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	port := &pipes{conns: make(chan net.Conn), done: make(chan struct{})}
+	h := &http.Server{Handler: s, ReadHeaderTimeout: time.Minute}
+	served := make(chan error)
+	go func() { served <- h.Serve(port) }()
+	t.Cleanup(func() {
+		s.Close()
+		_ = h.Close() // it ends with ErrServerClosed
+		<-served
+	})
+	cluster.Room(t, "r", "bob")
+	return cluster, func(device string) *client {
 		d := websocket.Dialer{NetDialContext: port.dial}
 		conn, resp, err := d.Dial("ws://node/v1/ws", nil)
 		if err != nil {
 			t.Fatal(err)
 		}
 		_ = resp.Body.Close()
-		defer func() { _ = conn.Close() }() // it may have ended
+		t.Cleanup(func() { _ = conn.Close() }) // it may have ended
 		c := &client{t: t, conn: conn, patient: true}
-		c.write(`{"type":"hello","ref":1,"token":"bob","device":"d"}`)
+		c.write(fmt.Sprintf(`{"type":"hello","ref":1,"token":"bob","device":%q}`, device))
 		c.answer(1)
-		l, _ := conn.NetConn().(*line)
+		return c
+	}
+}
+
+// paced runs a test with the limits of a node in a bubble; bob is logged in and
+// belongs to the conversation r, whose last entry is large.
+func paced(t *testing.T, test func(c *client, l *line)) {
+	t.Helper()
+	synctest.Test(t, func(t *testing.T) {
+		cluster, login := piped(t, nil)
+		cluster.Say(t, "r", 1, strings.Repeat("🙂", chat.TextRunesMax))
+		c := login("d")
+		l, _ := c.conn.NetConn().(*line)
 		test(c, l)
 	})
+}
+
+// Sixty clients get a large message at once, which is far more than the budget. Each takes half a second to begin reading, and none is
+// disconnected.
+func TestCrowdOfReadersStays(t *testing.T) {
+	const subscribe = `{"type":"subscribe","ref":2,"conv":"r"}`
+	for name, request := range map[string]string{
+		"new message": subscribe,
+		"history":     `{"type":"history","ref":2,"conv":"r"}`,
+		"catch-up":    `{"type":"subscribe","ref":2,"conv":"r","from":1}`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				budget := backlog.New(512<<10, slog.New(slog.DiscardHandler))
+				cluster, login := piped(t, budget)
+				text := strings.Repeat("x", chat.TextRunesMax)
+				if request != subscribe {
+					cluster.Say(t, "r", 1, text)
+				}
+				var reading sync.WaitGroup
+				for i := range 60 {
+					c := login(fmt.Sprint("d", i))
+					c.write(request)
+					if request == subscribe {
+						c.answer(2)
+					}
+					synctest.Wait()
+					reading.Go(func() {
+						<-time.After(500 * time.Millisecond)
+						c.find(func(r *wire.Reply) bool { return len(r.Entries) > 0 && r.Entries[len(r.Entries)-1].Body.Text == text })
+					})
+				}
+				if request == subscribe {
+					cluster.Say(t, "r", 1, text)
+				}
+				reading.Wait()
+				synctest.Wait()
+				if got := budget.Stats(); got.Closed != 0 || got.Bytes != 0 {
+					t.Errorf("got %+v, want no closed reader and no bytes", got)
+				}
+			})
+		})
+	}
 }
 
 // TestSlowLine: who takes a large frame slowly stands still no more than one who

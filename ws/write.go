@@ -15,8 +15,13 @@ const final = 0x80 // the FIN bit of a frame header
 
 // appendFrame appends an unfragmented server frame (RFC 6455, section 5.2).
 func appendFrame(dst []byte, opcode int, payload []byte) []byte {
+	return append(appendHeader(dst, opcode, len(payload)), payload...)
+}
+
+// appendHeader appends the header of a frame with a payload of n bytes.
+func appendHeader(dst []byte, opcode, n int) []byte {
 	dst = append(dst, final|byte(opcode))
-	switch n := len(payload); {
+	switch {
 	case n <= 125:
 		dst = append(dst, byte(n))
 	case n < 1<<16:
@@ -24,7 +29,7 @@ func appendFrame(dst []byte, opcode int, payload []byte) []byte {
 	default:
 		dst = binary.BigEndian.AppendUint64(append(dst, 127), uint64(n))
 	}
-	return append(dst, payload...)
+	return dst
 }
 
 // writer writes the frames of many connections from one goroutine, which must never block.
@@ -55,7 +60,7 @@ func (w *writer) buffer() []byte {
 
 // write writes as much of a frame as the socket accepts without blocking, and leaves the remainder in w.rest. After a partial
 // write, the connection stays locked until [conn.finishFrame] has written the rest.
-func (w *writer) write(c *conn, frame []byte) error {
+func (w *writer) write(c *conn, frame []byte) (err error) {
 	w.frame, w.rest, w.err = frame, frame, nil
 	if c.raw == nil {
 		return nil
@@ -63,14 +68,15 @@ func (w *writer) write(c *conn, frame []byte) error {
 	if !c.turn.TryLock() { // gorilla is writing a control frame
 		return nil
 	}
-	err := c.raw.Control(w.socket) // unlike Write, Control does not prepare to block
-	if err == nil {
-		err = w.err
+	defer func() {
+		if err != nil || !w.partial() {
+			c.turn.Unlock()
+		}
+	}()
+	if err := c.raw.Control(w.socket); err != nil { // unlike Write, Control does not prepare to block
+		return err
 	}
-	if err != nil || !w.partial() {
-		c.turn.Unlock()
-	}
-	return err
+	return w.err
 }
 
 // keepRest returns w.rest in memory that the writer does not reuse.
@@ -84,19 +90,23 @@ func (w *writer) keepRest() []byte {
 // partial reports whether the frame has been written only in part.
 func (w *writer) partial() bool { return len(w.rest) > 0 && len(w.rest) < len(w.frame) }
 
-// finishFrame writes the rest of a frame, blocking if necessary. The client has WriteWait for each piece of it. The parameter `held`
-// is true if the frame was partly written, in which case the caller already holds the write lock.
-func (c *conn) finishFrame(rest []byte, held bool) error {
+// finishFrame writes the rest of a frame, and then its shared payload, if any. The client has WriteWait for each piece. The parameter
+// `held` is true if the frame was partly written, in which case the caller already holds the write lock.
+func (c *conn) finishFrame(rest, shared []byte, held bool) error {
 	if !held {
 		c.turn.Lock()
 	}
 	defer c.turn.Unlock()
-	_, err := c.backlog.Write(c.Conn, rest, func(done int) error {
+	beforePiece := func(done int) error {
 		if done > 0 {
 			c.pieces.Add(1)
 		}
 		return c.Conn.SetWriteDeadline(time.Now().Add(c.cfg.WriteWait))
-	})
+	}
+	_, err := c.backlog.Write(c.Conn, rest, beforePiece)
+	if err == nil && shared != nil {
+		_, err = c.backlog.WriteShared(c.Conn, shared, beforePiece)
+	}
 	return err
 }
 

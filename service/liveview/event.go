@@ -19,6 +19,14 @@ type Event struct {
 // Empty reports whether an event changes no item.
 func (e *Event) Empty() bool { return !e.Reset && e.Floor == 0 && len(e.Put)+len(e.Drop) == 0 }
 
+// Bytes returns the size of the event's items.
+func (e *Event) Bytes() (n int) {
+	for _, item := range e.Put {
+		n += len(item)
+	}
+	return n
+}
+
 // AppendJSON appends the event to dst. It copies the items instead of encoding them, because it runs once for each viewer of a message.
 func (e *Event) AppendJSON(dst []byte) []byte {
 	dst = wire.AppendString(append(dst, `{"cursor":`...), e.Cursor)

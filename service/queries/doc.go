@@ -11,5 +11,6 @@
 //	Q3  A search or a list of threads covers each slot exactly once, even while slots move. If a Raft group does not respond in time,
 //	    the result is marked as partial.
 //	Q4  A key log includes all entries that were committed before the request, or is reported as unavailable.
-//	Q5  [ReadOrShed] rejects reads only while the process is overloaded, or too many are waiting for memory.
+//	Q5  [ReadOrShed] rejects reads only while the process is overloaded.
+//	Q6  [ReadPaced] delays a page only while large pages use up the budget for slow readers.
 package queries

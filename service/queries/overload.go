@@ -24,9 +24,6 @@ type Shedder struct {
 	cpu     *cpubudget.Budget
 	backend Backend
 	reads   atomic.Int64
-
-	turns   chan struct{} // one for each read that builds its page; nil for no limit
-	waiters atomic.Int64  // for a turn
 }
 
 // NewShedder returns a Shedder. If cpu is nil, the process is never overloaded.
@@ -35,7 +32,7 @@ func NewShedder(cpu *cpubudget.Budget, b Backend) *Shedder { return &Shedder{cpu
 // ReadOrShed calls read, unless the process is overloaded and too many reads are running. Sends and deliveries thus never wait behind many.
 func ReadOrShed[T any](ctx context.Context, s *Shedder, read func(context.Context) (T, error)) (none T, _ error) {
 	if s == nil || !s.cpu.Overloaded() {
-		return ReadInTurn(ctx, s, read)
+		return read(ctx)
 	}
 	running := int(s.reads.Add(1))
 	release := sync.OnceFunc(func() { s.reads.Add(-1) })
@@ -44,5 +41,5 @@ func ReadOrShed[T any](ctx context.Context, s *Shedder, read func(context.Contex
 		return none, retryafter.Error(chat.Busy, "the server is overloaded; try again shortly", overloadRetry+rand.N(overloadRetry))
 	}
 	defer time.AfterFunc(overloadRetry, release).Stop() // a slower read may be waiting for a Raft group that has no leader
-	return ReadInTurn(ctx, s, read)
+	return read(ctx)
 }

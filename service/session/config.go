@@ -7,6 +7,7 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/clustertime"
+	"github.com/chatnode/chatnode/internal/net/backlog"
 	"github.com/chatnode/chatnode/internal/net/ratelimit"
 	"github.com/chatnode/chatnode/internal/ops/trace"
 	"github.com/chatnode/chatnode/internal/tuning/cpubudget"
@@ -72,6 +73,7 @@ type Deps struct {
 	Tracer       *trace.Tracer     // nil if tracing is disabled
 	Sharing      *queries.Sharing  // shared by all sessions of the node
 	Shedder      *queries.Shedder  // shared with the HTTP API; nil rejects no read
+	Backlogs     *backlog.Budget   // shared with the transports; nil delays no page
 	Writes       *ratelimit.Rate   // the rate limit for each user's writes; nil means unlimited
 	GuestWrites  *ratelimit.Rate   // like Writes, and applies to guests in addition
 	CPU          *cpubudget.Budget // nil means that the process is never overloaded

@@ -64,3 +64,10 @@ func (s *Session) Waiting() int {
 	defer s.mu.Unlock()
 	return s.out.size()
 }
+
+// Held returns the size of the pages that wait for space in the output queue.
+func (s *Session) Held() int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.out.held
+}

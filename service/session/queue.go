@@ -10,6 +10,7 @@ import (
 // Frame is one outgoing WebSocket frame. Its text is read-only. Pass the frame to [Session.Release] after writing it.
 type Frame struct {
 	Text    []byte // one JSON object, or an array of them
+	Shared  bool   // other sessions have the same Text, which stays valid after Release
 	objects wire.Frames
 
 	// Receipt is not zero if the frame has the error for a send. The transport passes it to [Session.Confirm] when the client reaches the
@@ -27,7 +28,7 @@ const frameBytesKept = 64 << 10
 func (s *Session) Release(f *Frame) { releaseFrame(f) }
 
 func releaseFrame(f *Frame) {
-	f.Text, f.Receipt = nil, 0
+	f.Text, f.Shared, f.Receipt = nil, false, 0
 	f.objects.Clear(frameBytesKept)
 	framePool.Put(f)
 }
@@ -82,7 +83,7 @@ func (q *queue) share(text []byte) *Frame {
 	}
 	q.cur = nil
 	q.taken++
-	f.Text = text
+	f.Text, f.Shared = text, true
 	return f
 }
 
@@ -115,6 +116,7 @@ func (q *queue) take() *Frame {
 type output struct {
 	queue
 	room    sync.Cond // signaled when the queue shrinks or the session ends
+	held    int       // the size of the pages that wait for room
 	awake   bool      // the transport was woken and has not yet drained the queue
 	byeSent bool      // the bye frame has been queued
 

@@ -23,7 +23,13 @@ func (s *Session) read(req wire.Request, level wire.Level) {
 		}
 		return queries.FetchFor(ctx, s.deps.Backend, &s.who, req)
 	}
-	s.enqueueRequest(req, level, func(ctx context.Context) (*wire.Reply, error) { return queries.ReadOrShed(ctx, s.deps.Shedder, fetch) })
+	s.enqueueRequest(req, level, func(ctx context.Context) (*wire.Reply, error) {
+		if req.Type() != wire.History {
+			return queries.ReadOrShed(ctx, s.deps.Shedder, fetch)
+		}
+		read := func() (*wire.Reply, int, error) { return queries.Sized(queries.ReadOrShed(ctx, s.deps.Shedder, fetch)) }
+		return queries.ReadPaced(ctx, s.deps.Backlogs, read, nil)
+	})
 }
 
 // fetcher performs the read for a request. It is called again if the output queue had no space for its result.

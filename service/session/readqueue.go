@@ -126,6 +126,13 @@ func (s *Session) awaitRoom() (waited bool) {
 	return waited
 }
 
+// awaitRoomFor is like awaitRoom for a caller that holds a page of the given size.
+func (s *Session) awaitRoomFor(bytes int) {
+	s.out.held += bytes
+	s.awaitRoom()
+	s.out.held -= bytes
+}
+
 // wakeWaiting wakes the goroutines that are blocked in awaitRoom. The caller holds s.mu.
 func (s *Session) wakeWaiting() {
 	if !s.out.fullSince.IsZero() {
@@ -173,7 +180,7 @@ func (p *readSlot) reacquire() (room bool) {
 	p.timer.Stop()
 	p.done = true
 	if !p.released {
-		p.s.awaitRoom()
+		p.s.awaitRoomFor(p.s.out.size()) // the page is probably like the one that has filled the queue
 		return true
 	}
 	p.queue.running++

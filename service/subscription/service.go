@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/internal/clustertime"
+	"github.com/chatnode/chatnode/internal/net/backlog"
 	"github.com/chatnode/chatnode/service/presence"
 	"github.com/chatnode/chatnode/service/queries"
 )
@@ -16,6 +17,7 @@ type Service struct {
 	Accesses *Accesses
 	Registry *Registry
 	Presence *presence.Tracker // may be nil
+	Backlogs *backlog.Budget   // nil delays no page
 	Logger   *slog.Logger
 	Clock    *clustertime.Clock // nil means the system clock
 }

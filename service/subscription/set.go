@@ -18,8 +18,8 @@ type Client interface {
 	Emit(Event)
 	// Schedule runs a read on another goroutine, and passes its panic to Fail. A `retry` follows a timeout, so it may take long. The lock is held.
 	Schedule(read func(context.Context), retry bool)
-	// AwaitRoom waits until the client can take another page, or has ended. The lock is held, except while it waits.
-	AwaitRoom()
+	// AwaitRoom waits until the client can take a page of the given size, or has ended. The lock is held, except while it waits.
+	AwaitRoom(bytes int)
 	// Fail ends the client after a panic. The lock is not held.
 	Fail(error)
 }

@@ -176,7 +176,7 @@ func (c streamClient) Schedule(read func(context.Context), _ bool) {
 }
 
 // AwaitRoom implements [Client]. A page is read only after the caller has emptied the queue, so there is always room.
-func (streamClient) AwaitRoom() {}
+func (streamClient) AwaitRoom(int) {}
 
 // Fail implements [Client].
 func (c streamClient) Fail(err error) {

@@ -164,9 +164,12 @@ func (s *Set) open(ctx context.Context, b *subscription, r opening) {
 	if from == page.Head+1 || b.live {
 		page.Entries, page.After = nil, false
 	}
+	if !s.deps.Backlogs.Admits(queries.PageBytes(page.Entries)) {
+		page.Entries, page.After = nil, true // catchUp reads them again
+	}
 	s.client.Lock()
 	defer s.client.Unlock()
-	s.client.AwaitRoom() // other reads may have filled the queue in the meantime
+	s.client.AwaitRoom(queries.PageBytes(page.Entries)) // other reads may have filled the queue in the meantime
 	if s.stopped {
 		return
 	}
@@ -363,9 +366,17 @@ func (s *Set) catchUp(ctx context.Context, b *subscription) {
 		s.retryRead(func(ctx context.Context) { s.catchUp(ctx, b) })
 		return
 	}
+	if bytes := queries.PageBytes(page.Entries); !b.live && !s.deps.Backlogs.Admits(bytes) {
+		s.retryRead(func(ctx context.Context) {
+			if s.deps.Backlogs.AwaitRoom(ctx, bytes) {
+				s.catchUp(ctx, b)
+			}
+		})
+		return
+	}
 	s.client.Lock()
 	defer s.client.Unlock()
-	s.client.AwaitRoom() // other reads may have filled the queue in the meantime
+	s.client.AwaitRoom(queries.PageBytes(page.Entries)) // other reads may have filled the queue in the meantime
 	b.reading = false
 	switch {
 	case b.closed || s.stopped:

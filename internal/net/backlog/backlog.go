@@ -1,11 +1,16 @@
 // Package backlog limits the memory that all slow readers of a process hold together. A backlog is the output that a client has not
-// read yet, on any transport. When the backlogs exceed the budget, the clients that have read nothing for longest are disconnected.
+// read yet, on any transport. As the backlogs grow, three measures apply in turn:
+//
+//   - Above the budget, stalled clients are disconnected, the longest stalled first.
+//   - Above twice the budget, new large pages wait; see [Budget.Admits].
+//   - Above three times the budget, clients that make progress are disconnected too. Only output that cannot wait gets that far.
 //
 // Invariants:
 //
-//	B1  No writer waits for the budget, so a stalled client never delays another.
+//	B1  No write waits for the budget.
 //	B2  A small write that completes within [stalledAfter] takes no shared lock, and cannot be interrupted.
 //	B3  A reader is closed only during a write.
+//	B4  Output that readers share counts once.
 package backlog
 
 import (
@@ -17,6 +22,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"golang.org/x/sync/semaphore"
+
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/ops/obs"
 )
@@ -26,9 +33,17 @@ const (
 	PieceBytes = 64 << 10
 
 	smallBytes   = 16 << 10    // a backlog up to this size counts only after stalledAfter
-	stalledAfter = time.Second // a write that takes longer is waiting for its client
-	stalledBytes = 64 << 10    // what such a write holds besides its output: the kernel's buffer and a goroutine
+	stalledAfter = time.Second // a client that makes no progress for this long is stalled
+	stalledBytes = 64 << 10    // what its write holds besides its output: the kernel's buffer and a goroutine
 	readersLeast = 4           // no backlog counts for more than this share of the budget, or one large page would displace all others
+
+	waitFactor    = 2                      // of the budget
+	ceilingFactor = 3                      // likewise
+	buildFor      = 250 * time.Millisecond // a read that takes longer is waiting for another node, and has no page yet
+	waitersMax    = 1024                   // below the limit on HTTP requests, so that sends still find room
+	reserveFor    = 100 * time.Millisecond // an admitted page is being written by then
+	roomPoll      = 10 * time.Millisecond  // how often the first waiting page looks for room
+	pageByteTime  = 10 * time.Nanosecond   // about how long a byte of a page takes from the start of its read until it counts
 )
 
 // ErrClosed is the result of a write that was interrupted to free its memory. The caller must abort the connection.
@@ -39,15 +54,31 @@ type Budget struct {
 	bytesMax int64
 	log      *slog.Logger
 	warned   obs.Rarely
+	line     chan struct{}       // held by the first caller of AwaitRoom
+	waiters  atomic.Int64        // in AwaitRoom and BeginPage
+	building *semaphore.Weighted // the expected size of the pages that are being read
+	typical  atomic.Int64        // a moving average of the size of pages
 
 	mu      sync.Mutex // guards the following fields; no other lock is taken under it
 	readers byAge
+	sharers map[output]int // the number of readers for each shared output
 	bytes   int64
 	closed  uint64
+
+	expected   int64 // the value of bytes once the pages that were admitted since reservedAt count
+	reservedAt time.Time
 }
 
 // New returns a budget of the given size.
-func New(bytes int64, log *slog.Logger) *Budget { return &Budget{bytesMax: bytes, log: log} }
+func New(bytes int64, log *slog.Logger) *Budget {
+	return &Budget{bytesMax: bytes, log: log, line: make(chan struct{}, 1), sharers: map[output]int{}, building: semaphore.NewWeighted(bytes / readersLeast)}
+}
+
+// output identifies shared output. The zero value means none.
+type output struct {
+	first *byte
+	bytes int64 // that count against the budget
+}
 
 // Stats describes a [Budget].
 type Stats struct {
@@ -74,12 +105,14 @@ type Reader struct {
 	writing atomic.Int64 // the memory of the running write; 0 if there is none
 	queued  atomic.Int64 // the memory of the output behind it
 	since   atomic.Int64 // the start of the write or its last progress, from mono.Now
-	stalled atomic.Bool  // the write has lasted for stalledAfter
+	stalled atomic.Bool  // the write has made no progress for stalledAfter, now or earlier
 	counted atomic.Bool  // it is in budget.readers, or has been closed
 	closed  atomic.Bool
+	shared  atomic.Pointer[[]byte] // the output of a running WriteShared
 
 	// Guarded by budget.mu:
-	charged  int64 // its part of budget.bytes; 0 unless it is in budget.readers
+	charged  int64  // its part of budget.bytes; 0 unless it is in budget.readers
+	sharing  output // the shared output for which it is in budget.sharers
 	index    int
 	sortedAt int64 // the value of since by which it is sorted
 }
@@ -89,8 +122,19 @@ func (r *Reader) Init(b *Budget, conn Conn) { r.budget, r.conn = b, conn }
 
 // Write writes p to w, which leads to the reader's connection. If beforePiece is not nil, it is called before each piece of the output,
 // and may set a deadline.
-func (r *Reader) Write(w io.Writer, p []byte, beforePiece func(done int) error) (done int, err error) {
-	err = r.Hold(len(p), func() error {
+func (r *Reader) Write(w io.Writer, p []byte, beforePiece func(done int) error) (int, error) {
+	return r.write(w, p, len(p), beforePiece)
+}
+
+// WriteShared is like [Reader.Write] for output that other readers write from the same memory. It must not be empty.
+func (r *Reader) WriteShared(w io.Writer, p []byte, beforePiece func(done int) error) (int, error) {
+	r.shared.Store(&p)
+	defer r.shared.Store(nil)
+	return r.write(w, p, 0, beforePiece)
+}
+
+func (r *Reader) write(w io.Writer, p []byte, ownBytes int, beforePiece func(done int) error) (done int, err error) {
+	err = r.Hold(ownBytes, func() error {
 		for done < len(p) {
 			if beforePiece != nil {
 				if err := beforePiece(done); err != nil {
@@ -105,8 +149,9 @@ func (r *Reader) Write(w io.Writer, p []byte, beforePiece func(done int) error) 
 			if err != nil {
 				return err
 			}
-			if done < len(p) {
+			if done < len(p) && r.budget != nil {
 				r.since.Store(mono.Now())
+				r.timer.Reset(stalledAfter)
 			}
 		}
 		return nil
@@ -140,7 +185,7 @@ func (r *Reader) Hold(bytes int, write func() error) (err error) {
 			err = ErrClosed
 		}
 	}()
-	if r.size() > smallBytes {
+	if r.size() > smallBytes || r.shared.Load() != nil {
 		r.budget.count(r)
 	}
 	return write()
@@ -161,7 +206,7 @@ func (r *Reader) stall() {
 	r.budget.count(r)
 }
 
-// size returns the memory that the reader holds, or 0 if it is not writing.
+// size returns the memory that only this reader holds, or 0 if it is not writing.
 func (r *Reader) size() int64 {
 	bytes := r.writing.Load()
 	if bytes == 0 {
@@ -173,7 +218,7 @@ func (r *Reader) size() int64 {
 	return bytes + r.queued.Load()
 }
 
-// count updates the charge for r, and closes readers until the rest fits.
+// count updates the charge for r, and closes the readers for which there is no room.
 func (b *Budget) count(r *Reader) {
 	if b.fit(r) == 0 {
 		return
@@ -200,6 +245,9 @@ func (b *Budget) fit(r *Reader) (closed int) {
 			heap.Fix(&b.readers, 0)
 			continue
 		}
+		if time.Duration(mono.Now()-oldest.sortedAt) < stalledAfter && b.bytes <= ceilingFactor*b.bytesMax {
+			break // its timer comes back here if it stalls
+		}
 		b.charge(oldest, 0)
 		if oldest.size() > 0 { // otherwise its write has ended, and it is waiting for the lock
 			oldest.closed.Store(true)
@@ -222,6 +270,26 @@ func (b *Budget) charge(r *Reader, bytes int64) {
 	}
 	b.bytes += bytes - r.charged
 	r.charged = bytes
+	b.share(r.sharing, -1)
+	r.sharing = output{}
+	if p := r.shared.Load(); p != nil && bytes > 0 {
+		r.sharing = output{&(*p)[0], min(int64(len(*p)), b.bytesMax/readersLeast)}
+	}
+	b.share(r.sharing, 1)
+}
+
+// share changes the number of readers of shared output, which counts while it has any. The caller holds b.mu.
+func (b *Budget) share(o output, readers int) {
+	if o.first == nil {
+		return
+	}
+	if b.sharers[o] == 0 {
+		b.bytes += o.bytes
+	}
+	if b.sharers[o] += readers; b.sharers[o] == 0 {
+		delete(b.sharers, o)
+		b.bytes -= o.bytes
+	}
 }
 
 // byAge is a heap whose first reader has been stalled the longest.

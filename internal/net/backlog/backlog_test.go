@@ -47,11 +47,12 @@ func (c *client) closed() bool { return len(c.result) > 0 && errors.Is(<-c.resul
 
 func newBudget() *backlog.Budget { return backlog.New(4*page, slog.New(slog.DiscardHandler)) }
 
-// Four pages fill the budget, and the first client reads a part of its page. A fifth page displaces the second client.
+// Four stalled clients fill the budget. Then the first reads a part of its page. A fifth client displaces the second.
 func TestLongestStalledIsClosed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := newBudget()
 		slow, stalled, third, fourth := write(t, b, page), write(t, b, page), write(t, b, page), write(t, b, page)
+		<-time.After(time.Second)
 		slow.read(t, backlog.PieceBytes)
 		fifth := write(t, b, page)
 		if !stalled.closed() {
@@ -98,6 +99,57 @@ func TestQueueCountsUpToAShare(t *testing.T) {
 		huge.reader.SetQueued(100 * page)
 		if got := b.Stats(); got.Bytes != 2*page || first.closed() {
 			t.Errorf("got %+v, want %d bytes and nobody closed", got, 2*page)
+		}
+	})
+}
+
+// Ten pages exceed the budget. Their clients stay while they read, and the excess is closed a second after they stop.
+func TestReadersStayWhileTheyProgress(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := newBudget()
+		var clients []*client
+		for range 10 {
+			clients = append(clients, write(t, b, page))
+		}
+		for range 3 {
+			<-time.After(900 * time.Millisecond)
+			for _, c := range clients {
+				if got := b.Stats(); got.Closed != 0 {
+					t.Fatalf("readers that make progress were closed: %+v", got)
+				}
+				c.read(t, backlog.PieceBytes)
+			}
+		}
+		<-time.After(time.Second)
+		if got := b.Stats(); got.Closed != 6 {
+			t.Errorf("got %+v, want six closed readers", got)
+		}
+	})
+}
+
+// Output that cannot wait keeps arriving. It never takes more than three times the budget, though no client has stalled.
+func TestCeiling(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := newBudget()
+		for range 20 {
+			write(t, b, page)
+		}
+		if got := b.Stats(); got.Bytes != 3*got.BytesMax || got.Closed != 8 {
+			t.Errorf("got %+v, want twelve pages and eight closed readers", got)
+		}
+	})
+}
+
+// Recent pages were large, so only one is read at a time. A read that waits for another node delays the next for a quarter of a second.
+func TestLargePagesAreNotReadAtOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b, began := newBudget(), time.Now()
+		b.BeginPage(t.Context())(4 * page)
+		slow := b.BeginPage(t.Context())
+		defer slow(0)
+		b.BeginPage(t.Context())(0)
+		if waited := time.Since(began); waited != 250*time.Millisecond {
+			t.Errorf("the next read waited for %v", waited)
 		}
 	})
 }
