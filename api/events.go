@@ -2,6 +2,7 @@ package api
 
 import (
 	"bytes"
+	"context"
 	"net/http"
 	"strconv"
 	"time"
@@ -9,6 +10,7 @@ import (
 	"github.com/labstack/echo/v4"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/net/backlog"
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/service/subscription"
 	"github.com/chatnode/chatnode/wire"
@@ -25,12 +27,17 @@ const (
 // eventsBufferKept is the largest buffer that a stream keeps between writes, when it does not count against the budget for slow readers.
 const eventsBufferKept = 8 << 10
 
+// eventFrameBytes is enough for the fields of an event around its entries or items.
+const eventFrameBytes = 512
+
 // stream writes server-sent events to an HTTP response.
 type stream struct {
 	out   *http.ResponseController
-	w     http.ResponseWriter
+	w     *echo.Response
 	ready wake.Signal // notified when the subscription has an event
 	buf   bytes.Buffer
+
+	backlogs *backlog.Budget
 }
 
 // events streams the entries of a conversation. Ordering, catch-up and the removal of a member work as they do over WebSocket.
@@ -49,7 +56,7 @@ func (s *Server) events(c *call) error {
 		subscribe.From = chat.Seq(seq) + 1
 	}
 	return c.waiting("long polls and event streams", func() error {
-		t := &stream{w: c.Response(), out: http.NewResponseController(c.Response()), ready: wake.New()}
+		t := &stream{w: c.Response(), out: http.NewResponseController(c.Response()), ready: wake.New(), backlogs: s.deps.Backlogs}
 		_ = t.out.SetReadDeadline(time.Time{}) // the read deadline would cancel the request
 		on := s.deps.Subscriptions.Listen(c.who, subscribe, t.ready.Notify)
 		defer on.Close(false)
@@ -79,14 +86,11 @@ func (s *Server) stream(c *call, t *stream, on *subscription.Stream) error {
 		case <-c.ctx().Done():
 			return nil
 		}
-		ended, err := t.fill(on)
+		ended, err := t.fill(c.ctx(), on)
 		if err != nil {
 			return err
 		}
 		if t.buf.Len() > 0 {
-			if !c.Response().Committed {
-				setEventHeaders(c.Response().Header())
-			}
 			if t.flush() != nil {
 				return nil // the client has disconnected
 			}
@@ -99,7 +103,7 @@ func (s *Server) stream(c *call, t *stream, on *subscription.Stream) error {
 }
 
 // fill moves the subscription's pending events into the buffer.
-func (t *stream) fill(on *subscription.Stream) (ended bool, err error) {
+func (t *stream) fill(ctx context.Context, on *subscription.Stream) (ended bool, err error) {
 	for t.buf.Len() < wire.FrameBytesMax {
 		e, ok := on.Next()
 		if !ok {
@@ -108,6 +112,9 @@ func (t *stream) fill(on *subscription.Stream) (ended bool, err error) {
 		if e.Type == wire.Error { // always the first event
 			return true, e.Err
 		}
+		if !t.makeRoom(ctx, e.SharedBytes()) {
+			return true, nil
+		}
 		t.add(&e)
 		if e.Err != nil {
 			return true, nil //nolint:nilerr // the client gets the error as the last event
@@ -115,6 +122,18 @@ func (t *stream) fill(on *subscription.Stream) (ended bool, err error) {
 	}
 	t.ready.Notify() // continue after the buffer has been written
 	return false, nil
+}
+
+// makeRoom prepares the buffer for a copy of shared output. It returns false if the stream must end, so that its client reconnects.
+func (t *stream) makeRoom(ctx context.Context, bytes int) bool {
+	if !t.backlogs.Admits(bytes) {
+		// The buffer does not count against the budget until it is written.
+		if t.flush() != nil || !t.backlogs.AwaitCopy(ctx, bytes, eventsWait) {
+			return false
+		}
+	}
+	t.buf.Grow(bytes + eventFrameBytes)
+	return true
 }
 
 // add appends one event to the buffer. The event's ID is the position from which a reconnecting client resumes.
@@ -173,6 +192,9 @@ func (t *stream) flush() error {
 			t.buf = bytes.Buffer{}
 		}
 	}()
+	if !t.w.Committed {
+		setEventHeaders(t.w.Header())
+	}
 	_ = t.out.SetWriteDeadline(time.Now().Add(eventsWait)) // see limitWriting for why the error is ignored
 	if _, err := t.w.Write(escapeLineBreaks(t.buf.Bytes())); err != nil {
 		return err

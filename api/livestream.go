@@ -173,7 +173,8 @@ func (t *liveStream) open(ctx context.Context, open viewOpener) (first liveview.
 	return queries.ReadPaced(ctx, t.s.deps.Backlogs, func() (liveview.Event, int, error) {
 		view, first, err := open(t.wake)
 		t.view = view
-		return first, first.Bytes(), err
+		size := first.Bytes()
+		return first, size, err
 	}, func() {
 		if t.view != nil {
 			t.view.Close(false)
@@ -271,9 +272,14 @@ func (t *liveStream) step(tickDue bool) bool {
 		t.view.Tick(time.Now())
 	}
 	e, ended := t.view.Next(context.Background())
+	size := e.Bytes()
+	if shared := !e.Reset; shared && !t.s.deps.Backlogs.AwaitCopy(t.turn, size, eventsWait) {
+		return false
+	}
 	buf := eventBuffers.Get().(*bytes.Buffer)
 	defer recycle(buf)
 	if !e.Empty() {
+		buf.Grow(size + eventFrameBytes)
 		buf.Write(appendEvent(buf.AvailableBuffer(), &e))
 	} else if tickDue && time.Since(t.wroteAt) >= eventsRest {
 		buf.WriteString(":\n\n")

@@ -16,6 +16,14 @@ type Run struct {
 // Len returns the number of entries.
 func (r Run) Len() int { return len(r.entries) }
 
+// Bytes returns the size of the entries as JSON.
+func (r Run) Bytes() (n int) {
+	for i := range r.entries {
+		n += len(r.json(&r.entries[i]))
+	}
+	return n
+}
+
 // AppendJSON appends the entries to dst as comma-separated JSON.
 func (r Run) AppendJSON(dst []byte) []byte {
 	for i := range r.entries {

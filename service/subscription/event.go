@@ -39,6 +39,9 @@ type Event struct {
 // Len returns the number of entries in the event.
 func (e *Event) Len() int { return len(e.page) + e.run.Len() }
 
+// SharedBytes returns the size of the JSON that the event shares with other subscribers.
+func (e *Event) SharedBytes() int { return e.run.Bytes() }
+
 // Entry returns the entry at an index, which the caller must not modify. Only the events of [Service.Attend] support it. Other clients
 // need only the JSON, which all subscribers share.
 func (e *Event) Entry(i int) *chat.Entry {

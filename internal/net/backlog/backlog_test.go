@@ -153,3 +153,20 @@ func TestLargePagesAreNotReadAtOnce(t *testing.T) {
 		}
 	})
 }
+
+// Stalled readers hold more than twice the budget. A copy of a large message waits until they have been closed, and a small one does not wait.
+func TestLargeCopiesWaitForRoom(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := newBudget()
+		for range 10 {
+			write(t, b, page)
+		}
+		const brief = 100 * time.Millisecond
+		if small, large := b.AwaitCopy(t.Context(), 1000, brief), b.AwaitCopy(t.Context(), page, brief); !small || large {
+			t.Errorf("without room, a small copy may be made: %t, and a large one: %t", small, large)
+		}
+		if !b.AwaitCopy(t.Context(), page, time.Minute) || b.Stats().Closed == 0 {
+			t.Errorf("the large copy did not follow the closing of the stalled readers: %+v", b.Stats())
+		}
+	})
+}

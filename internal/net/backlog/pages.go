@@ -44,6 +44,22 @@ func (b *Budget) Congested() bool { return b.waiters.Load() >= waitersMax }
 // again. A small page is always admitted.
 func (b *Budget) Admits(bytes int) bool { return b == nil || bytes <= smallBytes || b.reserve(bytes) }
 
+// AwaitCopy waits until there is room for one client's copy of output that many clients get, such as a large new message. Otherwise all
+// copies would exist at once. It returns false if ctx ends first, or after waitMax.
+func (b *Budget) AwaitCopy(ctx context.Context, bytes int, waitMax time.Duration) bool {
+	if b.Admits(bytes) {
+		return true
+	}
+	ctx, cancel := context.WithTimeout(ctx, waitMax)
+	defer cancel()
+	for b.AwaitRoom(ctx, bytes) {
+		if b.Admits(bytes) {
+			return true
+		}
+	}
+	return false
+}
+
 // reserve makes room for a page until its write counts, so that a burst of pages cannot all be admitted to the same room.
 func (b *Budget) reserve(bytes int) bool {
 	b.mu.Lock()

@@ -60,14 +60,13 @@ func TestStalledReadersLeaveSendsWorking(t *testing.T) {
 	s.phase("live views", "", s.get(reports+"/live"))
 	s.phase("WebSocket subscriptions", "", s.socket(`{"type":"subscribe","ref":2,"conv":"reports","from":1}`))
 	s.phase("WebSocket history pages", "", s.socket("["+history+"]"))
-	for conv, open := range map[string]opener{
-		"events":  s.get("/v1/conversations/events/events"),
-		"views":   s.get("/v1/conversations/views/live"),
-		"sockets": s.socket(`{"type":"subscribe","ref":2,"conv":"sockets"}`),
-	} {
+	newMessages := func(conv string, open opener) {
 		s.channel(conv)
 		s.phase("new messages to "+conv, conv, open)
 	}
+	newMessages("events", s.get("/v1/conversations/events/events"))
+	newMessages("views", s.get("/v1/conversations/views/live"))
+	newMessages("sockets", s.socket(`{"type":"subscribe","ref":2,"conv":"sockets"}`))
 }
 
 // stalling is a node with clients that stop reading.
