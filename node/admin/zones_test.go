@@ -29,7 +29,9 @@ func (c zoneCase) report(t *testing.T) ClusterReport {
 		}
 		return all
 	}
-	draft := shard.Map{Cluster: "c", Epoch: 1, Level: uint32(fsm.LevelMax), Groups: []shard.Group{{Epoch: 2, Replicas: ids(c.meta)}, {ID: 1, Epoch: 2, Replicas: ids(c.conv)}}}
+	draft := shard.Map{Cluster: "c", Epoch: 1, Level: uint32(fsm.LevelMax), Groups: []shard.Group{
+		{Epoch: 2, Replicas: ids(c.meta)}, {ID: 1, Epoch: 2, Replicas: ids(c.conv)},
+	}}
 	answers := map[shard.NodeID]answer{}
 	for _, id := range ids(c.nodes) {
 		n := shard.Node{ID: id, Client: "h:1", Peer: "h:2", Zone: strings.Trim(string(id[:1]), "x"), State: shard.Active, Level: uint32(fsm.LevelMax)}

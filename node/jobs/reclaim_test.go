@@ -37,6 +37,7 @@ func TestReclaim(t *testing.T) {
 				l.Must(t, now, conv.Trim{Conv: id, UpTo: head})
 			}
 		}
+		l.Must(t, now, fsm.RaiseLevel{To: fsm.LevelServed})
 		proposed, applied := 0, 0
 		host := hostOf(t, map[shard.GroupID]*fsmtest.Log{1: l}, func(_ shard.GroupID, c fsm.Command) error {
 			if proposed++; proposed == 1 || c == (conv.Reclaim{Conv: "g5-0"}) {
@@ -45,7 +46,6 @@ func TestReclaim(t *testing.T) {
 			applied++
 			return nil
 		})
-		host.Level = func() fsm.Level { return fsm.Level5 }
 		for range 2 {
 			ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
 			Reclaim{Host: host, EraseWithin: time.Hour}.Run(ctx)
