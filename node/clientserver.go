@@ -235,7 +235,7 @@ func (n *base) handler(
 	cfg := api.DefaultConfig()
 	cfg.LiveViewsMax = n.socketsMax()
 	return api.New(cfg, api.Deps{
-		Clock: n.clock, CPU: n.cpu, Calls: n.calls,
+		Level: n.router.Level, Clock: n.clock, CPU: n.cpu, Calls: n.calls,
 		Backend: deps.Backend, Marks: deps.Marks, Follow: deps.Follow, Presence: n.present, Sharing: deps.Sharing, Shedder: deps.Shedder,
 		Sender: deps.Sender, Typing: deps.Typing, Incoming: n.incomingWebhooks(deps), Tracer: n.tracer, Changes: n.changes.stream,
 		Verifier: n.verifier, Accounts: n.accounts, Origins: pages, Now: time.Now, Logger: n.log, Routes: routes,

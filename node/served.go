@@ -15,7 +15,10 @@ const servedPoll = 100 * time.Millisecond
 
 // AwaitsUpgrade reports whether the cluster's feature level is below [fsm.LevelServed]. The process is then not ready, and serves only
 // probes and operators. It still takes part in Raft and answers its peers, because nodes of the previous release may be serving users.
-func (n *base) AwaitsUpgrade() bool { return n.router.Level() < fsm.LevelServed }
+func (n *base) AwaitsUpgrade() bool {
+	m := n.view.Map()
+	return m == nil || fsm.Level(m.Level) < fsm.LevelServed
+}
 
 // stepsAside reports whether the other nodes should take this node's clients and leaderships: it is draining, or it awaits the upgrade
 // while nodes of the previous release are serving users.
@@ -23,7 +26,7 @@ func (n *Node) stepsAside() bool {
 	servesUsers := func(other shard.Node) bool {
 		return fsm.Level(other.Level) == fsm.LevelServed && other.ID != n.self && n.pool.Up(other.ID)
 	}
-	m := n.router.Map()
+	m := n.view.Map()
 	othersServe := m != nil && n.AwaitsUpgrade() && slices.ContainsFunc(m.Nodes, servesUsers)
 	return n.draining.Load() || othersServe
 }
@@ -52,7 +55,7 @@ func (n *Node) awaitsRaise(g shard.GroupID) bool {
 	if n.host.Level(g) >= fsm.LevelServed || g == shard.Meta || n.AwaitsUpgrade() {
 		return false
 	}
-	_, moving := n.router.Map().MoveOf(g)
+	_, moving := n.view.Map().MoveOf(g)
 	return !moving
 }
 

@@ -16,9 +16,11 @@ import (
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/internal/testkit/wait"
 	"github.com/chatnode/chatnode/node/datadir"
+	"github.com/chatnode/chatnode/shard"
 )
 
 // person calls a node's client port as ann.
@@ -161,6 +163,7 @@ func TestStopWithoutRunFile(t *testing.T) {
 // partialOutage is the view of a cluster in which some Raft groups have a leader and others have lost their quorum.
 type partialOutage struct{ view }
 
+func (partialOutage) Map() *shard.Map             { return &shard.Map{Level: uint32(fsm.LevelMax)} }
 func (partialOutage) Serves() bool                { return false }
 func (partialOutage) Reaches() bool               { return true }
 func (partialOutage) TellMissing(context.Context) {}
