@@ -12,6 +12,7 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/contain"
+	"github.com/chatnode/chatnode/internal/net/backlog"
 	"github.com/chatnode/chatnode/internal/net/retryafter"
 	"github.com/chatnode/chatnode/internal/ops/trace"
 	"github.com/chatnode/chatnode/service/authz"
@@ -200,9 +201,10 @@ func (s *Session) Progress() {
 	s.mu.Unlock()
 }
 
-// unlockAndWake unlocks s.mu, and wakes the transport if it is waiting for output.
+// unlockAndWake unlocks s.mu, and wakes the transport if it is waiting for output, or must count a large queue against the
+// budget for slow readers.
 func (s *Session) unlockAndWake() {
-	wake := (!s.out.awake || s.out.size() >= s.cfg.QueueBytesMax) && s.state != closed
+	wake := (!s.out.awake || s.out.size() >= min(backlog.SmallBytes, s.cfg.QueueBytesMax)) && s.state != closed
 	if wake {
 		s.out.awake = true
 	}

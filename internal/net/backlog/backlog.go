@@ -32,7 +32,9 @@ const (
 	// PieceBytes is how much a client must read for that to count as progress.
 	PieceBytes = 64 << 10
 
-	smallBytes   = 16 << 10    // a backlog up to this size counts only after stalledAfter
+	// SmallBytes is the size up to which a backlog counts only once its client has stalled.
+	SmallBytes = 16 << 10
+
 	stalledAfter = time.Second // a client that makes no progress for this long is stalled
 	stalledBytes = 64 << 10    // what its write holds besides its output: the kernel's buffer and a goroutine
 	readersLeast = 4           // no backlog counts for more than this share of the budget, or one large page would displace all others
@@ -185,7 +187,7 @@ func (r *Reader) Hold(bytes int, write func() error) (err error) {
 			err = ErrClosed
 		}
 	}()
-	if r.size() > smallBytes || r.shared.Load() != nil {
+	if r.size() > SmallBytes || r.shared.Load() != nil {
 		r.budget.count(r)
 	}
 	return write()
@@ -193,7 +195,7 @@ func (r *Reader) Hold(bytes int, write func() error) (err error) {
 
 // SetQueued records the memory of the output that waits behind the current or next write.
 func (r *Reader) SetQueued(bytes int) {
-	if old := r.queued.Swap(int64(bytes)); old != int64(bytes) && r.size() > smallBytes {
+	if old := r.queued.Swap(int64(bytes)); old != int64(bytes) && r.size() > SmallBytes {
 		r.budget.count(r)
 	}
 }

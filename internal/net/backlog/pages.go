@@ -15,7 +15,7 @@ func (b *Budget) BeginPage(ctx context.Context) (end func(bytes int)) {
 		return func(int) {}
 	}
 	guess := min(b.typical.Load(), b.bytesMax/readersLeast)
-	if guess <= smallBytes {
+	if guess <= SmallBytes {
 		return b.measure
 	}
 	if !b.building.TryAcquire(guess) {
@@ -42,7 +42,7 @@ func (b *Budget) Congested() bool { return b.waiters.Load() >= waitersMax }
 
 // Admits reports whether a page of the given size may be sent now. If not, the caller must drop it, call [Budget.AwaitRoom], and read it
 // again. A small page is always admitted.
-func (b *Budget) Admits(bytes int) bool { return b == nil || bytes <= smallBytes || b.reserve(bytes) }
+func (b *Budget) Admits(bytes int) bool { return b == nil || bytes <= SmallBytes || b.reserve(bytes) }
 
 // AwaitCopy waits until there is room for one client's copy of output that many clients get, such as a large new message. Otherwise all
 // copies would exist at once. It returns false if ctx ends first, or after waitMax.
