@@ -161,7 +161,7 @@ func TestStopWithoutRunFile(t *testing.T) {
 }
 
 // partialOutage is the view of a cluster in which some Raft groups have a leader and others have lost their quorum.
-type partialOutage struct{ view }
+type partialOutage struct{}
 
 func (partialOutage) Map() *shard.Map             { return &shard.Map{Level: uint32(fsm.LevelMax)} }
 func (partialOutage) Serves() bool                { return false }
