@@ -10,6 +10,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/internal/contain"
+	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -23,6 +24,9 @@ const (
 
 	// appUser is the default user of the server-side clients.
 	appUser chat.UserID = "app"
+
+	// fewRecipients is the number of names that are looked up singly, which needs no leader.
+	fewRecipients = 4
 )
 
 // chosenHandle names the row that marks an account whose owner chose the name. It includes the request, so that the row of a failed
@@ -164,12 +168,41 @@ func (s *Access) CheckRecipients(who *auth.Principal, users []chat.UserID) error
 	if shared, err := s.sharesNames(context.Background()); err != nil || !shared {
 		return err
 	}
+	if len(users) > fewRecipients {
+		users = s.withoutUnregistered(users)
+	}
 	lookups, ctx := contain.WithContext(context.Background())
 	lookups.SetLimit(lookupsInFlight)
 	for _, u := range users {
 		lookups.Go(func() error { return s.checkRecipient(ctx, u) })
 	}
 	return lookups.Wait()
+}
+
+// withoutUnregistered omits the names that nobody has registered. It asks for many at once, which costs far less than a lookup for each. A
+// name stays if its leader does not respond in time.
+func (s *Access) withoutUnregistered(users []chat.UserID) (left []chat.UserID) {
+	ctx, cancel := context.WithTimeout(context.Background(), s.deps.RoundTrip.Timeout(leaderWait))
+	defer cancel()
+	m := s.deps.Store.Map()
+	if m == nil {
+		return users
+	}
+	for some := range slices.Chunk(users, user.ListMax) {
+		parts := make([]router.GroupRead, len(some))
+		for i, u := range some {
+			parts[i].Group = m.GroupOfKey(string(u))
+			parts[i].Request, _ = user.AccountQuery{User: u}.Request() // the name is valid
+		}
+		_ = s.deps.Store.ReadEach(ctx, parts, leaderWait) // each read has its own outcome
+		for i, u := range some {
+			known, err := user.AccountQuery{}.Decode(parts[i].Answer)
+			if !parts[i].Answered || err != nil || !known.Request.IsZero() {
+				left = append(left, u)
+			}
+		}
+	}
+	return left
 }
 
 // cannotBeChosen needs no read, so that further direct messages to a user cost little.

@@ -83,6 +83,11 @@ func TestRegisteredNameGetsNothingOfTheApplicationsUser(t *testing.T) {
 	w.expect(403, "--adopt", appUser, "POST", "/v1/conversations/order/members", addDana)
 	w.expect(403, "--adopt", appUser, "POST", "/v1/conversations", `{"kind":"direct","to":"dana"}`)
 	w.expect(403, "--adopt", "carl", "POST", "/v1/conversations/order/members", addDana)
+	var crowd string
+	for i := range 10 {
+		crowd += fmt.Sprintf(`{"user":"visitor%d","role":"writer"},`, i)
+	}
+	w.expect(403, "--adopt", appUser, "POST", "/v1/conversations/order/members", strings.Replace(addDana, "[", "["+crowd, 1))
 	w.expect(403, "--adopt", "carl", "POST", "/v1/conversations", order, "refund")
 	w.expect(403, "--adopt", "carl", "POST", "/v1/conversations/d~carl~dana/messages", `{"text":"Your address?"}`)
 	w.expect(404, "", invited, "GET", "/v1/conversations/order/entries", "")
