@@ -21,7 +21,7 @@ type changedMark struct {
 	row  *rows.Mark
 }
 
-func (m *Machine) hasFeeds() bool { return m.tx.Level >= fsm.Level2 || sabotage.ByVersion() }
+func (m *Machine) hasFeeds() bool { return m.tx.Level >= fsm.Level2 }
 
 // headChanged records that the conversation's [rows.Head] row, which conversation lists are built from, must be rewritten.
 func (m *Machine) headChanged(h *hot) {

@@ -7,6 +7,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/internal/sabotage"
 )
 
 // Follow makes a member follow or unfollow the thread that contains a message.
@@ -278,7 +279,7 @@ const (
 // do. Without a title, it is a direct conversation among several people, so these are all members. Otherwise they are its visitors, for
 // whom every answer is meant.
 func (m *Machine) allThreadsFollowers(h *hot) (users []chat.UserID, _ error) {
-	if m.tx.Level < fsm.Level10 || h.Kind != chat.Group || h.Members > smallGroupMembersMax {
+	if enabled := m.tx.Level >= fsm.Level10 || sabotage.ByVersion(); !enabled || h.Kind != chat.Group || h.Members > smallGroupMembersMax {
 		return nil, nil
 	}
 	var members []chat.UserID

@@ -65,7 +65,7 @@ func TwoAccounts() bool { return chosen == "twoaccounts" }
 // DeafSession injects a bug that accepts sessions that have been revoked.
 func DeafSession() bool { return chosen == "deafsession" }
 
-// ByVersion injects a bug that writes the rows for users' conversation lists regardless of the Raft group's feature level.
+// ByVersion injects a bug that applies a rule of the newest feature level regardless of the Raft group's level.
 func ByVersion() bool { return chosen == "byversion" }
 
 // FeedEarly injects a bug that makes live updates of the conversation list show the next entry before it is committed.

@@ -5,7 +5,7 @@ package compat
 import (
 	"os"
 	"os/exec"
-	"strings"
+	"regexp"
 	"testing"
 
 	"github.com/chatnode/chatnode/internal/testkit/require"
@@ -18,7 +18,7 @@ func TestControls(t *testing.T) {
 	t.Parallel()
 	require.Extended(t)
 	for _, tt := range []struct{ sabotage, says string }{
-		{"newfield", "not in its one encoded form"}, // released versions refuse it, or halt where it is in the log
+		{"newfield", "not in its one encoded form|could not apply log entries"}, // the previous release refuses it, or halts
 		{"byversion", "has other content of group"},
 	} {
 		t.Run(tt.sabotage, func(t *testing.T) {
@@ -27,7 +27,7 @@ func TestControls(t *testing.T) {
 			cmd := exec.Command(os.Args[0], "-test.run=^TestRollingUpgrade$")
 			cmd.Env = append(os.Environ(), clustertest.BinEnv+"="+clustertest.Sabotaged(t), "CHATNODE_SABOTAGE="+tt.sabotage)
 			out, err := cmd.CombinedOutput()
-			if err == nil || !strings.Contains(string(out), tt.says) {
+			if err == nil || !regexp.MustCompile(tt.says).Match(out) {
 				t.Errorf("it ended with %v:\n%s", err, out)
 			}
 		})

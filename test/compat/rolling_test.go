@@ -49,6 +49,7 @@ func TestRollingUpgrade(t *testing.T) {
 	}
 	exchange(now, c.Nodes[0])
 	searchesWithPrefixes(t, c, "old")
+	replyInSmallGroup(t, c)
 	c.Add(t).Start(t) // has its record made by today's version and read by the old one
 	c.WaitHealthy(t)
 	talk.goesOn(t)
@@ -74,6 +75,18 @@ func TestRollingUpgrade(t *testing.T) {
 	c.WaitListIndex(t, c.Nodes[1])
 	equalReplicas(t, c)
 	staysOut(t, c.Nodes[2], old)
+}
+
+// replyInSmallGroup writes what level 10 applies by a new rule. Before that level, both versions must store the same.
+func replyInSmallGroup(t *testing.T, c *clustertest.Cluster) {
+	t.Helper()
+	for _, r := range []request{
+		{"ann", "POST", convPath, `{"conv":"trio","kind":"group","members":[{"user":"bob","role":"writer"},{"user":"cay","role":"writer"}]}`},
+		{"ann", "POST", convPath + "/trio/messages", `{"text":"Which pot?"}`},
+		{"bob", "POST", convPath + "/trio/messages", `{"text":"The red one","target":2,"only":"thread"}`},
+	} {
+		r.must(t, c, c.Nodes[0])
+	}
 }
 
 // equalReplicas stops the cluster and compares the content of its directories. Nodes write by themselves, too, as when
