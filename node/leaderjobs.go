@@ -17,7 +17,7 @@ func (n *Node) leaderJobs() leaderjob.Host {
 	}
 }
 
-// ledAndRaised returns the Raft groups that this node leads, without those that are about to be raised to the served level.
+// ledAndRaised returns the Raft groups that this node leads, without those that have yet to be raised to the served level.
 func (n *Node) ledAndRaised() []shard.GroupID {
 	return slices.DeleteFunc(n.host.Led(), n.awaitsRaise)
 }

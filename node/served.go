@@ -48,18 +48,14 @@ var errNotRaised = &chat.Error{
 	Msg: "the Raft group is still switching to the cluster's feature level: try again shortly",
 }
 
-// awaitsRaise reports whether a Raft group is about to be raised to the served level. Groups are raised after the cluster, and new ones start
-// at level 1. A slot move blocks the raise for as long as it lasts, so its groups do not wait for it. Only the previous release lets a move
-// span the cluster's raise.
+// awaitsRaise reports whether a Raft group has yet to follow the cluster to the served level. Groups are raised after the cluster, and new
+// ones start at level 1.
 func (n *Node) awaitsRaise(g shard.GroupID) bool {
-	if n.host.Level(g) >= fsm.LevelServed || g == shard.Meta || n.AwaitsUpgrade() {
-		return false
-	}
-	_, moving := n.view.Map().MoveOf(g)
-	return !moving
+	return n.host.Level(g) < fsm.LevelServed && g != shard.Meta && !n.AwaitsUpgrade()
 }
 
-// refusesUntilRaised reports whether a user's command must wait for the raise of its Raft group. Commands for a whole group need not.
+// refusesUntilRaised reports whether a user's command must wait for the raise of its Raft group. Commands for a whole group need not,
+// such as those of a slot move, which blocks the raise.
 func (n *Node) refusesUntilRaised(g shard.GroupID, cmd []byte) bool {
 	if !n.awaitsRaise(g) {
 		return false

@@ -170,7 +170,7 @@ func merge(m *shard.Map, from shard.NodeID, wanted int, answers map[shard.NodeID
 		out.addDiverged(n.Node, answers[n.Node].status.Diverged)
 		out.Nodes = append(out.Nodes, n)
 	}
-	out.addServedLevel()
+	out.addServedLevel(m)
 	out.addCopies()
 	out.addPartialFailures(answers)
 	out.addStalled(viewOf(m, answers))

@@ -71,7 +71,7 @@ func missing(m *shard.Map, answers map[shard.NodeID]answer, fronts []frontends.F
 			out = append(out, fmt.Sprintf("front-end %s supports only feature level %d: upgrade it or stop it", f.ID, f.Level))
 		}
 	}
-	// A Raft group is not raised during a slot move, so it would serve users by the rules of the old level.
+	// A Raft group is not raised during a slot move, and accepts no messages until it has been.
 	switch moving := len(m.Moves) > 0 || m.Balance.Wanted; {
 	case !moving || fsm.Level(m.Level) >= fsm.LevelServed:
 	case m.MovesPaused:
@@ -82,9 +82,15 @@ func missing(m *shard.Map, answers map[shard.NodeID]answer, fronts []frontends.F
 	return out
 }
 
-// addServedLevel reports a cluster whose level is too low for this version. Nodes of the previous release go on serving it.
-func (r *ClusterReport) addServedLevel() {
+// addServedLevel reports a cluster or Raft group whose level is too low for this version. Nodes of the previous release go on serving it.
+func (r *ClusterReport) addServedLevel(m *shard.Map) {
 	if fsm.Level(r.Level) >= fsm.LevelServed {
+		for _, g := range r.Groups { // the previous release can finalize during a move
+			if _, moving := m.MoveOf(g.Group); moving && g.Leader != "" && fsm.Level(g.Level) < fsm.LevelServed {
+				r.worsen(Degraded, "Raft group %d accepts no messages until a slot move has ended, which keeps it at feature level %d: "+
+					"wait, or run chatnode groups cancel", g.Group, g.Level)
+			}
+		}
 		return
 	}
 	health := Down

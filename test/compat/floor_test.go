@@ -72,8 +72,8 @@ func TestRolloutOverAnUnfinalizedCluster(t *testing.T) {
 	c.WaitHealthy(t)
 }
 
-// TestMoveThatSpansTheRaise has the previous release finalize during a paused slot move, which keeps two Raft groups at the old level. They
-// still take writes after the upgrade, and are raised when the move has ended.
+// TestMoveThatSpansTheRaise has the previous release finalize during a paused slot move, which keeps two Raft groups at the old level. The
+// first upgraded node says so, and its advice leads to a healthy cluster.
 func TestMoveThatSpansTheRaise(t *testing.T) {
 	t.Parallel()
 	require.Extended(t)
@@ -86,18 +86,16 @@ func TestMoveThatSpansTheRaise(t *testing.T) {
 	}
 	c.WaitHealthy(t)
 	request{operator, "POST", "/v1/admin/upgrade", fmt.Sprintf(`{"level":%d}`, fsm.LevelServed)}.must(t, c, first) // waits in vain for the two groups
-	for _, n := range c.Nodes {
-		n.Stop(t)
-		n.Binary = now
-		n.Launch(t)
-		c.WaitHealthy(t)
-	}
+	first.Stop(t)
+	first.Binary = now
+	first.Launch(t)
+	awaitReport(t, c, first, "the advice", func(r admin.ClusterReport) bool {
+		return strings.Contains(fmt.Sprint(r.Reasons), "chatnode groups cancel")
+	})
+	clustertest.Until(t, "the cancellation", func() error { return tryCommand(t, c, first, "groups", "cancel") })
+	c.WaitHealthy(t)
 	_, err := dial(t, c, owner, first.URL()).Send(t.Context(), client.Message{Conv: conversation, Text: "more"})
 	noError(t, err)
-	request{operator, "POST", admin.GroupsPath + "resume", "{}"}.must(t, c, first)
-	awaitReport(t, c, first, "the raise of all groups", func(r admin.ClusterReport) bool {
-		return !slices.ContainsFunc(r.Groups, func(g admin.GroupReport) bool { return fsm.Level(g.Level) != fsm.LevelServed })
-	})
 }
 
 // TestTooOldNodes builds the release before the previous one, and the first. A current node does not start beside them, and leaves its data
