@@ -151,12 +151,13 @@ func sidebarSections(w writer) {
 	w.must(w.bob.Send(w.t.Context(), client.Message{Conv: "z2", Text: "news"}))
 	w.must(w.bob.Send(w.t.Context(), client.Message{Conv: "z3", Text: "@ann", Mentions: []chat.UserID{"ann"}}))
 	w.expects(`[data-section="channels"] .conv`, "e.className + e.pathname", "conv fresh/c/z3") // the focus keeps it in its section
-	accessible(w.person)
-	w.shots("sidebar")
 
 	run[any](w.person, `document.querySelector(".sections").style.maxHeight = "60px"`)
 	w.clicks(".more-unread.down button")
 	w.expects(".conv:focus", "e.pathname", "/c/z3")
+	run[any](w.person, `document.querySelector(".sections").style.maxHeight = ""`)
+	accessible(w.person) // only now, because a phone's width hides the sidebar, which then loses the focus
+	w.shots("sidebar")
 
 	// A device that has stored nothing gets the same sidebar.
 	w.awaitSetting(`"closed/channels":true`)
