@@ -73,7 +73,7 @@ func (r *run) countCopies(p *place) (stop func()) {
 
 // addCopies adds the fault "copy" to the plans that can send table files.
 func (p *plan) addCopies(ownFaults bool) {
-	if sendsTables := p.nodes > 1 && p.logStore == "segment"; ownFaults && sendsTables && !p.beyondModel {
+	if ownFaults && p.sendsTables() && !p.beyondModel {
 		p.faults = append(p.faults, named("copy")...)
 	}
 	if p.needs(tableCopies) {
@@ -82,6 +82,9 @@ func (p *plan) addCopies(ownFaults bool) {
 		}
 	}
 }
+
+// sendsTables reports whether the plan's nodes can send table files to each other.
+func (p *plan) sendsTables() bool { return p.nodes > 1 && p.logStore == "segment" }
 
 // leaveBehind keeps a follower of the drill's Raft group down until it needs a snapshot. It calls `erase`, whose purge truncates the log, and
 // then again, so that the snapshot has a pending purge.

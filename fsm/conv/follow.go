@@ -279,7 +279,9 @@ const (
 // do. Without a title, it is a direct conversation among several people, so these are all members. Otherwise they are its visitors, for
 // whom every answer is meant.
 func (m *Machine) allThreadsFollowers(h *hot) (users []chat.UserID, _ error) {
-	if enabled := m.tx.Level >= fsm.Level10 || sabotage.ByVersion(); !enabled || h.Kind != chat.Group || h.Members > smallGroupMembersMax {
+	enabled := m.tx.Level >= fsm.Level10 || sabotage.ByVersion()
+	smallGroup := h.Kind == chat.Group && h.Members <= smallGroupMembersMax
+	if !enabled || !smallGroup {
 		return nil, nil
 	}
 	var members []chat.UserID

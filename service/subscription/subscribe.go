@@ -253,13 +253,18 @@ func (s *Set) page(ctx context.Context, b *subscription, read pageReader, left t
 	if err == nil { // afterward, because reading a public channel succeeds even for a guest who has been removed
 		err = guest.CheckSubscription(ctx, s.deps.Backend, s.who, b.conv)
 	}
-	// The leader has the same deadline, and its error may arrive before the local timer fires.
-	if err != nil && try < left && (chat.CodeOf(err) == chat.Timeout || errors.Is(ctx.Err(), context.DeadlineExceeded)) {
+	if err != nil && try < left && deadlinePassed(ctx, err) {
 		b.tries++
 		return page, true, err
 	}
 	b.tries = 0
 	return page, false, err
+}
+
+// deadlinePassed reports whether a failed read ran out of time. The leader has the same deadline, and its error may arrive before the local
+// timer fires.
+func deadlinePassed(ctx context.Context, err error) bool {
+	return chat.CodeOf(err) == chat.Timeout || errors.Is(ctx.Err(), context.DeadlineExceeded)
 }
 
 // retryRead queues a subscription's read again after a timeout.

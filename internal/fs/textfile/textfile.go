@@ -146,7 +146,8 @@ func Unseen(s string) string {
 	first, _ := utf8.DecodeRuneInString(s)
 	last, _ := utf8.DecodeLastRuneInString(s)
 	for _, r := range []rune{first, last} {
-		if s != "" && r != ' ' && (unicode.IsSpace(r) || invisible(r)) {
+		unusualSpace := r != ' ' && unicode.IsSpace(r)
+		if s != "" && (unusualSpace || invisible(r)) {
 			return fmt.Sprintf("an invisible character (U+%04X)", r)
 		}
 	}
