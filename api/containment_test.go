@@ -70,7 +70,7 @@ func get(t *testing.T, url string) (status int, body string) {
 	return res.StatusCode, string(b)
 }
 
-// A handler and each step of a live view panic. Each panic ends only its own request, and another viewer keeps receiving.
+// A handler and each step of a live view panic. Each panic aborts only its own request, and another viewer keeps receiving.
 func TestPanicEndsOnlyItsRequest(t *testing.T) {
 	c, s, url := liveNode(t)
 	s.echo.GET("/handler", func(echo.Context) error { panic("injected") })
@@ -103,7 +103,7 @@ func TestPanicEndsOnlyItsRequest(t *testing.T) {
 	}
 }
 
-// Bob may have two connections. An event stream and a live view use them up, for him only, and until he closes one.
+// Each user may have two connections. An event stream and a live view use up Bob's until one is closed, and other users are not affected.
 func TestUserLimitCoversAllStreams(t *testing.T) {
 	c, s, url := liveNode(t)
 	c.Room(t, "other", "ann")
@@ -173,7 +173,7 @@ type quietView struct{ faultyView }
 
 func (quietView) Next(context.Context) (liveview.Event, bool) { return liveview.Event{}, false }
 
-// A drain over 40 seconds is canceled halfway. About half of the live views and long polls have ended, and the others stay until the next drain.
+// A drain over 40 seconds is canceled halfway. About half of the live views and long polls are closed, and the others stay until the next drain.
 func TestDrainIsGradual(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const each = 20

@@ -74,7 +74,7 @@ func (t *turn) cancelPlan() {
 	t.timer = nil
 }
 
-// drainTurn returns a context that ends when the caller's client must move to another node. During a drain, it has ended already.
+// drainTurn returns a context that is canceled when the caller's client must move to another node. During a drain, it is already canceled.
 func (s *Server) drainTurn() context.Context {
 	d := &s.drain
 	d.mu.Lock()

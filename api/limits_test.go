@@ -81,7 +81,7 @@ func TestSlowBodiesHoldNobodyUp(t *testing.T) {
 	ann.do("POST", roomMessages, `{"text":"x"}`).want(t, 201, "")
 }
 
-// TestSlowReadersHoldNobodyUp: an answer that is not taken delays neither other reads nor sends.
+// TestSlowReadersHoldNobodyUp: a response that its client does not read delays neither other reads nor sends.
 func TestSlowReadersHoldNobodyUp(t *testing.T) {
 	s, _, token := newServer(t, func(c *Config) { c.RequestsMax, c.TransfersMax = 1, 1 })
 	ann := newCaller(t, s, token("ann"))

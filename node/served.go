@@ -20,8 +20,8 @@ func (n *base) AwaitsUpgrade() bool {
 	return m == nil || fsm.Level(m.Level) < fsm.LevelServed
 }
 
-// stepsAside reports whether the other nodes should take this node's clients and leaderships: it is draining, or it awaits the upgrade
-// while nodes of the previous release are serving users.
+// stepsAside reports whether the other nodes should take over this node's clients and the Raft groups that it leads: it is draining, or it
+// awaits the upgrade while nodes of the previous release are serving users.
 func (n *Node) stepsAside() bool {
 	servesUsers := func(other shard.Node) bool {
 		return fsm.Level(other.Level) == fsm.LevelServed && other.ID != n.self && n.pool.Up(other.ID)

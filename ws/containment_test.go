@@ -131,7 +131,7 @@ func TestPanicEndsOnlyItsConnection(t *testing.T) {
 	}
 }
 
-// Each user may have one connection. Bob's second gets an error instead of a welcome until his first has closed. An application has no limit.
+// Each user may have one connection. Bob's second gets an error instead of a welcome until the first has closed. An application has no limit.
 func TestUserLimit(t *testing.T) {
 	n, _ := startLimited(t, ws.Deps{Users: connlimit.NewUsers(1)})
 	first, second := n.login("bob", "first"), n.dial(nil)

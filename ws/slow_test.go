@@ -63,7 +63,7 @@ func (p *pipes) dial(context.Context, string, string) (net.Conn, error) {
 	return &line{Conn: here}, nil
 }
 
-// piped starts a server in a bubble, with bob in the conversation r. The function that it returns logs him in on another device.
+// piped starts a server in a bubble, with bob in the conversation r. The function that it returns logs bob in on another device.
 func piped(t *testing.T, budget *backlog.Budget) (*sessiontest.Cluster, func(device string) *client) {
 	t.Helper()
 	cluster := sessiontest.New(t)
@@ -92,7 +92,7 @@ func piped(t *testing.T, budget *backlog.Budget) (*sessiontest.Cluster, func(dev
 			t.Fatal(err)
 		}
 		_ = resp.Body.Close()
-		t.Cleanup(func() { _ = conn.Close() }) // it may have ended
+		t.Cleanup(func() { _ = conn.Close() }) // it may be closed already
 		c := &client{t: t, conn: conn, patient: true}
 		c.write(fmt.Sprintf(`{"type":"hello","ref":1,"token":"bob","device":%q}`, device))
 		c.answer(1)

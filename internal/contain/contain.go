@@ -1,8 +1,8 @@
-// Package contain ends only the work for one client when that work panics. Otherwise a request that triggers a bug would end the process,
+// Package contain aborts only the work for one client when that work panics. Otherwise a request that triggers a bug would crash the process,
 // and its client would carry it to the next node by reconnecting.
 //
 // Use it at the top of every goroutine that works for one client, and around each client's turn in a goroutine that serves many. The caller
-// then ends that client's request, stream or connection, because its state is unknown. Contained code must release its locks with defer.
+// then aborts that client's request, stream or connection, because its state is unknown. Contained code must release its locks with defer.
 // For the concurrent parts of one request, use [Group] or [WaitGroup].
 //
 // Never use it around a state machine or a store: a replica that continued after a panic could differ from the others.
@@ -63,7 +63,7 @@ func Do(log *slog.Logger, kind Kind, work func()) (err error) {
 }
 
 // Recover is like [Do] for the rest of the calling function, and must be deferred directly. After a panic, it passes the error to `end`,
-// which should end the client's work:
+// which should abort the client's work:
 //
 //	defer contain.Recover(log, contain.Call, c.end)
 //

@@ -33,7 +33,7 @@ func TestPanicIsLoggedCountedAndReturned(t *testing.T) {
 	}
 }
 
-// Ending the work panics too, and the goroutine survives both panics.
+// Aborting the work panics too, and the goroutine survives both panics.
 func TestPanicWhileEndingIsContained(t *testing.T) {
 	before := contain.LiveView.Panics()
 	func() {

@@ -27,7 +27,7 @@ func (r *relay) repeat() {
 }
 
 // WaitGroup is a [sync.WaitGroup] for the concurrent parts of one request. If a part panics, Wait does too, with that part's stack in
-// the message. The panic thus ends what it would have ended without concurrency. Do not use it for goroutines that nobody waits for soon.
+// the message. The panic thus aborts the same work as it would without concurrency. Do not use it for goroutines that nobody waits for soon.
 type WaitGroup struct {
 	parts sync.WaitGroup
 	relay relay

@@ -12,7 +12,7 @@ import (
 
 func faultyPart() { panic("a bug") }
 
-// One concurrent part of a request panics. The request fails after its other parts have ended, and the error names the faulty part.
+// One concurrent part of a request panics. The request fails after its other parts have returned, and the error names the faulty part.
 func TestPanicOfAPartEndsItsRequest(t *testing.T) {
 	withGroup := func(g *contain.Group, other func()) {
 		g.Go(func() error { faultyPart(); return nil })

@@ -82,7 +82,7 @@ func missing(m *shard.Map, answers map[shard.NodeID]answer, fronts []frontends.F
 	return out
 }
 
-// addServedLevel reports a cluster or Raft group whose level is too low for this version. Nodes of the previous release go on serving it.
+// addServedLevel reports a cluster or Raft group whose level is too low for this version. Nodes of the previous release keep serving it.
 func (r *ClusterReport) addServedLevel(m *shard.Map) {
 	if fsm.Level(r.Level) >= fsm.LevelServed {
 		for _, g := range r.Groups { // the previous release can finalize during a move

@@ -61,7 +61,7 @@ func (m Registry) RegisterClients(c Clients) {
 	m.registerClientLimits(c)
 }
 
-// registerClientLimits registers the metrics of what keeps one client from ending or filling the process.
+// registerClientLimits registers the metrics of what keeps one client from crashing the process or exhausting its memory.
 func (m Registry) registerClientLimits(c Clients) {
 	m.Gauge("chatnode_slow_reader_bytes", "Estimated memory held by output that clients have not read yet.",
 		func() float64 { return float64(c.Backlogs.Stats().Bytes) })

@@ -20,7 +20,7 @@ type connection struct {
 
 // run returns when the participant loses access or the peer ends, and closes both. It reports whether the peer was seen connected.
 func (c *connection) run(log *slog.Logger) (wasConnected bool) {
-	defer contain.Recover(log, contain.Call, func(error) {}) // close has ended the connection by then
+	defer contain.Recover(log, contain.Call, func(error) {}) // the deferred close has run by then
 	defer c.close()
 	tick := time.NewTicker(checkEvery)
 	defer tick.Stop()

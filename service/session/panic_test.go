@@ -23,7 +23,7 @@ func (m faultyMeter) Failed(chat.Code)    { m.Trip("Failed") }
 func (faultyMeter) Read(time.Duration)    {}
 func (m faultyMeter) Wrote(time.Duration) { m.Trip("Wrote") }
 
-// A dependency panics in each kind of goroutine that works for a session, with and without the session's lock. That session ends with an
+// A dependency panics in each kind of goroutine that works for a session, with and without the session's lock. That session fails with an
 // internal error and can be closed, while another session still sends and receives.
 func TestPanicEndsOnlyItsSession(t *testing.T) {
 	const subscribe = `{"type":"subscribe","ref":1,"conv":"r","from":1}`

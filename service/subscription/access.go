@@ -32,7 +32,7 @@ func (s *Service) WatchAccess(ctx context.Context, who auth.Principal, id chat.C
 // Changed signals that [Access.Check] is due.
 func (a *Access) Changed() <-chan struct{} { return a.changed }
 
-// Check returns the reason if access has just ended. Call it every few seconds too, because the expiry of a token is not signaled.
+// Check returns the reason if access has just been lost. Call it every few seconds too, because the expiry of a token is not signaled.
 func (a *Access) Check(now time.Time) error {
 	a.stream.Tick(now)
 	for {

@@ -1,5 +1,5 @@
 // Package subscription delivers what happens in a conversation to one client, for as long as the client may read it: entries, read
-// receipts and typing indicators, and finally the reason why its access has ended. It also closes the connections of revoked credentials.
+// receipts and typing indicators, and finally the reason why it has lost access. It also closes the connections of revoked credentials.
 //
 // A subscription is a cursor. It takes new entries from a [Tail], the in-memory buffer that a conversation's subscribers share, and reads
 // the log when the tail lacks them. Entries are fetched only when the client asks for more, so a slow client costs little memory.
@@ -16,5 +16,5 @@
 //	    which ones.
 //	U2  After the entry that removes a user from a conversation, nothing more from that conversation is delivered until
 //	    the user subscribes again.
-//	U3  A panic in work for a client ends only that client, and leaves no lock held.
+//	U3  A panic in work for a client disconnects only that client, and leaves no lock held.
 package subscription

@@ -18,9 +18,9 @@ type Client interface {
 	Emit(Event)
 	// Schedule runs a read on another goroutine, and passes its panic to Fail. A `retry` follows a timeout, so it may take long. The lock is held.
 	Schedule(read func(context.Context), retry bool)
-	// AwaitRoom waits until the client can take a page of the given size, or has ended. The lock is held, except while it waits.
+	// AwaitRoom waits until the client can take a page of the given size, or is closed. The lock is held, except while it waits.
 	AwaitRoom(bytes int)
-	// Fail ends the client after a panic. The lock is not held.
+	// Fail disconnects the client after a panic. The lock is not held.
 	Fail(error)
 }
 
@@ -72,7 +72,7 @@ func (s *Set) Cursors() (cursors []wire.Cursor) {
 	return cursors
 }
 
-// Stop freezes the cursors of a client that is ending. The set emits no more entries and schedules no more reads. The caller holds the
+// Stop freezes the cursors of a client that is closing. The set emits no more entries and schedules no more reads. The caller holds the
 // client's lock.
 func (s *Set) Stop() { s.stopped, s.ready = true, nil }
 

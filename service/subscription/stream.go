@@ -49,7 +49,7 @@ func (s *Service) Listen(who auth.Principal, req *wire.SubscribeRequest, wake fu
 }
 
 // Attend is like [Service.Listen] for a live view, whose user counts as online. The subscription starts after the latest entry. With
-// `activity`, it includes read receipts and typing indicators. If id is "", the only event is the end of the user's credential.
+// `activity`, it includes read receipts and typing indicators. If id is "", the only event reports an expired or revoked credential.
 func (s *Service) Attend(who auth.Principal, id chat.ConvID, activity bool, wake func()) *Stream {
 	// A connected device gets no push notifications. This client may have gone without notice, so it names no device, as with a long poll.
 	// Notifications then wait briefly for the user to read the message.

@@ -57,7 +57,7 @@ func TestStreamYieldsTypedEvents(t *testing.T) {
 	})
 }
 
-// A watch of access ignores messages, and ends with the reason for each way to lose access.
+// A watch of access ignores messages, and returns the reason for each way to lose access.
 func TestAccessEnds(t *testing.T) {
 	for name, want := range map[string]chat.Code{"removed": chat.NotFound, "revoked": chat.Unauthenticated, "expired": chat.Unauthenticated} {
 		t.Run(name, func(t *testing.T) {

@@ -73,7 +73,7 @@ func TestRolloutOverAnUnfinalizedCluster(t *testing.T) {
 }
 
 // TestMoveThatSpansTheRaise has the previous release finalize during a paused slot move, which keeps two Raft groups at the old level. The
-// first upgraded node says so, and its advice leads to a healthy cluster.
+// first upgraded node reports that, and its advice leads to a healthy cluster.
 func TestMoveThatSpansTheRaise(t *testing.T) {
 	t.Parallel()
 	require.Extended(t)

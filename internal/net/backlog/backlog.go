@@ -237,7 +237,7 @@ func (b *Budget) fit(r *Reader) (closed int) {
 	if r.closed.Load() {
 		return 0
 	}
-	r.counted.Store(true) // before the size is read, so that a write that ends meanwhile comes back to remove it
+	r.counted.Store(true) // before the size is read, so that a write that finishes meanwhile comes back to remove it
 	b.charge(r, min(r.size(), b.bytesMax/readersLeast))
 	r.counted.Store(r.charged > 0)
 	for b.bytes > b.bytesMax {
@@ -251,7 +251,7 @@ func (b *Budget) fit(r *Reader) (closed int) {
 			break // its timer comes back here if it stalls
 		}
 		b.charge(oldest, 0)
-		if oldest.size() > 0 { // otherwise its write has ended, and it is waiting for the lock
+		if oldest.size() > 0 { // otherwise its write has finished, and it is waiting for the lock
 			oldest.closed.Store(true)
 			_ = oldest.conn.SetWriteDeadline(time.Unix(1, 0)) // fails only if the connection is closed
 			b.closed++

@@ -284,7 +284,7 @@ func LimitUnsent(c net.Conn) {
 // Abort resets the connection of a client that does not read, so that the kernel discards what it still holds for it.
 func Abort(c net.Conn) {
 	if secure, ok := c.(interface{ NetConn() net.Conn }); ok {
-		c = secure.NetConn() // TLS would wait to say goodbye
+		c = secure.NetConn() // TLS would wait to send its close_notify alert
 	}
 	if tcp, ok := c.(interface{ SetLinger(sec int) error }); ok {
 		_ = tcp.SetLinger(0) // it may be closed already

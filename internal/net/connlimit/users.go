@@ -46,7 +46,7 @@ func (u *Users) Acquire(user chat.UserID) error {
 	return nil
 }
 
-// Release ends a connection that [Users.Acquire] has accepted.
+// Release stops counting a connection that [Users.Acquire] has accepted.
 func (u *Users) Release(user chat.UserID) {
 	if u == nil || user == "" {
 		return

@@ -50,7 +50,7 @@ func Commands(shared *cli.App) []cli.Command {
 		{New: a.emojiCommand, Under: "workspace"},
 		{New: a.conversationsCommand, Under: "workspace"},
 
-		// Texts that cannot change name these without "cluster": replicated results in fsm/meta, and installed configuration files.
+		// Strings that cannot change name these without "cluster": replicated results in fsm/meta, and installed configuration files.
 		{New: hidden(a.joinTokenCommand)},
 		{New: hidden(a.certsCommand)},
 		{New: hidden(a.testEmailCommand)},
