@@ -27,13 +27,14 @@ func (c *creations) wait(left int) {
 	}
 }
 
-// create is like [writes.Changes.Propose], but does not wait for the checks of the members.
+// create is like [writes.Changes.Propose], but does not wait for the checks of the members, which include
+// [writes.Sender.CheckRecipients].
 func (s *Session) create(changes writes.Changes, req wire.Request, now time.Time, done func(*wire.Reply, error)) {
 	earlier := &s.writes.creations
 	earlier.wait(creationsMax - 1)
 	previous, proposed := (*earlier)[max(len(*earlier)-1, 0):], make(chan struct{})
 	*earlier = append(*earlier, proposed)
-	user, device := s.who.User, s.device
+	who, device := s.who, s.device
 
 	s.mu.Lock()
 	if s.state == closed { // Close may already be waiting for the goroutines
@@ -46,8 +47,13 @@ func (s *Session) create(changes writes.Changes, req wire.Request, now time.Time
 	s.wg.Go(func() {
 		defer close(proposed)
 		defer contain.Recover(s.deps.Logger, contain.Request, s.fail)
-		members := changes.CheckMembers(req, user)
+		if err := s.deps.Sender.CheckRecipients(&who, req); err != nil {
+			done(nil, err)
+			previous.wait(0) // the next creation waits only for this one
+			return
+		}
+		members := changes.CheckMembers(req, who.User)
 		previous.wait(0)
-		changes.ProposeChecked(req, members, user, device, now, done)
+		changes.ProposeChecked(req, members, who.User, device, now, done)
 	})
 }

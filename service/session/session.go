@@ -145,7 +145,7 @@ func (s *Session) endLocked(end Ending) {
 	}
 }
 
-// fail ends the session after a panic, which may have left its counters and queues in any state (S7).
+// fail closes the session after a panic, which may have left its counters and queues in any state (S7).
 func (s *Session) fail(err error) {
 	s.mu.Lock()
 	defer s.unlockAndWake()
@@ -285,7 +285,11 @@ func (s *Session) handle(req wire.Request, st state, now time.Time) {
 		s.failSend(req, err)
 		return
 	}
-	if err := s.deps.Sender.Check(&s.who, req, now); err != nil {
+	err := s.deps.Sender.CheckCaller(&s.who, req, now)
+	if err == nil && !writes.CheckedConcurrently(req) { // see [Session.create]
+		err = s.deps.Sender.CheckRecipients(&s.who, req)
+	}
+	if err != nil {
 		s.failSend(req, err)
 		return
 	}

@@ -89,6 +89,10 @@ func TestRegisteredNameGetsNothingOfTheApplicationsUser(t *testing.T) {
 	}
 	w.expect(403, "--adopt", appUser, "POST", "/v1/conversations/order/members", strings.Replace(addDana, "[", "["+crowd, 1))
 	w.expect(403, "--adopt", "carl", "POST", "/v1/conversations", order, "refund")
+	const createCrowd = `{"type":"create","ref":1,"id":%q,"conv":"fair","kind":"group","members":[%s{"user":"dana","role":"writer"}]}`
+	if response := w.greeted("carl")(fmt.Sprintf(createCrowd, newID(), crowd), `"ref":1`); !strings.Contains(response, "--adopt") {
+		t.Errorf("creating a large group over a WebSocket returns %s, want the advice to adopt the account", response)
+	}
 	w.expect(403, "--adopt", "carl", "POST", "/v1/conversations/d~carl~dana/messages", `{"text":"Your address?"}`)
 	w.expect(404, "", invited, "GET", "/v1/conversations/order/entries", "")
 
