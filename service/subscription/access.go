@@ -11,7 +11,7 @@ import (
 )
 
 // Access follows a user's right to read a conversation. It ends exactly when a subscription would, because it is one. New entries only
-// advance its cursor: they are neither copied nor decoded.
+// advance its cursor, and are read from the log only if they have left memory.
 type Access struct {
 	stream  *Stream
 	changed wake.Signal
@@ -20,7 +20,9 @@ type Access struct {
 // WatchAccess returns once the user is known to have access. The context limits only this call. The caller must close the result.
 func (s *Service) WatchAccess(ctx context.Context, who auth.Principal, id chat.ConvID) (*Access, error) {
 	a := &Access{changed: wake.New()}
-	a.stream = s.Listen(who, &wire.SubscribeRequest{Header: wire.Header{Conv: id}}, a.changed.Notify)
+	prompt := *s
+	prompt.Backlogs = nil // no client holds these pages, and a removal must not wait for other clients' memory
+	a.stream = prompt.Listen(who, &wire.SubscribeRequest{Header: wire.Header{Conv: id}}, a.changed.Notify)
 	if _, err := a.stream.Await(ctx, a.changed); err != nil {
 		a.Close()
 		return nil, err

@@ -1,7 +1,9 @@
 package subscription_test
 
 import (
+	"cmp"
 	"errors"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -10,6 +12,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/internal/contain"
+	"github.com/chatnode/chatnode/internal/net/backlog"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
 	"github.com/chatnode/chatnode/service/subscription"
 	"github.com/chatnode/chatnode/wire"
@@ -99,6 +102,35 @@ func TestAccessEnds(t *testing.T) {
 			})
 		})
 	}
+}
+
+// Slow readers have used up their budget while a watch of access is far behind in a conversation. It still notices the removal at once.
+func TestAccessDoesNotWaitForMemory(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := sessiontest.New(t)
+		c.Room(t, "r", "bob")
+		service := c.Deps().Subscriptions
+		service.Backlogs = backlog.New(1<<20, service.Logger)
+		a, err := service.WatchAccess(t.Context(), principal("bob"), "r")
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer a.Close()
+		for n := range uint64(10) {
+			c.Say(t, "r", n+1, strings.Repeat("x", chat.TextRunesMax))
+		}
+		for service.Backlogs.Admits(1 << 20) { // reserves the budget while no time passes
+		}
+		check := func() error { synctest.Wait(); return a.Check(time.Now()) }
+		if err := check(); err != nil {
+			t.Fatal(err)
+		}
+		synctest.Wait()
+		c.Members(t, "r", 11, chat.NoRole, "bob")
+		if err := cmp.Or(check(), check(), check()); !errors.Is(err, subscription.ErrRemoved) {
+			t.Errorf("after the removal, the check returns %v", err)
+		}
+	})
 }
 
 // A stream's work panics in each goroutine that it runs on: the caller's, its own, and the one that notifies all subscribers. Only that
