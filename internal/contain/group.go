@@ -2,6 +2,7 @@ package contain
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"runtime/debug"
 	"sync"
@@ -47,6 +48,9 @@ func (g *WaitGroup) Wait() {
 	g.relay.repeat()
 }
 
+// errPanicked cancels the other parts of a [Group]. No caller sees it, because Wait panics.
+var errPanicked = errors.New("a part of the request panicked")
+
 // Group is an [errgroup.Group] that treats panics as [WaitGroup] does. The zero value is ready to use.
 type Group struct {
 	plain    errgroup.Group
@@ -72,7 +76,8 @@ func (g *Group) SetLimit(n int) { g.parts().SetLimit(n) }
 
 // Go calls part in a new goroutine.
 func (g *Group) Go(part func() error) {
-	g.parts().Go(func() error {
+	g.parts().Go(func() (err error) {
+		err = errPanicked // unless part returns
 		defer g.relay.catch()
 		return part()
 	})

@@ -28,8 +28,8 @@ func TestPanicOfAPartEndsItsRequest(t *testing.T) {
 		},
 		"Group": func(other func()) { withGroup(new(contain.Group), other) },
 		"WithContext": func(other func()) {
-			g, _ := contain.WithContext(t.Context())
-			withGroup(g, other)
+			g, ctx := contain.WithContext(t.Context())
+			withGroup(g, func() { <-ctx.Done(); other() })
 		},
 	} {
 		ended := false
