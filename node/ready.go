@@ -54,7 +54,7 @@ func (n *base) whyNotReady() string {
 		return "stopping"
 	case n.draining.Load():
 		return "draining"
-	case n.AwaitsUpgrade():
+	case n.view.Map() != nil && n.AwaitsUpgrade():
 		return "the cluster's feature level is too low for this version: run chatnode upgrade --finalize"
 	case !n.ready.Load() && n.view.Serves():
 		return "comparing the clock with the other nodes"
