@@ -149,6 +149,25 @@ func TestUserLimit(t *testing.T) {
 	n.login("app", "second")
 }
 
+// Bob is at his limit when his phone changes networks. Its old connection, which the node still counts, does not lock it out.
+func TestReplacementAtTheUserLimit(t *testing.T) {
+	users := connlimit.NewUsers(1)
+	n, _ := startLimited(t, ws.Deps{Users: users})
+	stale := n.login("bob", "phone")
+	n.login("bob", "phone")
+	if code := stale.closeCode(); code != wire.FaultOf(chat.Replaced).Close {
+		t.Errorf("the old connection has the close code %d", code)
+	}
+	_ = stale.conn.Close()
+	wait.True(t, "the old connection is released", func() bool { return n.ws.Len() == 1 })
+	if users.Acquire("bob") == nil {
+		t.Error("the new connection does not count")
+	}
+	if users.AcquireReplacement("bob") != nil || users.AcquireReplacement("bob") == nil {
+		t.Error("replacements do not stop at twice the limit")
+	}
+}
+
 // Eight clients ask for a large page and read nothing. The budget holds four of them, and a client that reads is served meanwhile.
 func TestStalledSocketsShareABudget(t *testing.T) {
 	budget := backlog.New(256<<10, slog.New(slog.DiscardHandler))

@@ -64,9 +64,12 @@ type link struct {
 func (l *link) Wake() { l.shard.add(l) }
 
 // Admit implements [session.Gate].
-func (l *link) Admit(who *auth.Principal) error {
-	owner := authz.ConnectionOwner(who)
-	if err := l.srv.deps.Users.Acquire(owner); err != nil {
+func (l *link) Admit(who *auth.Principal, replaces bool) error {
+	owner, acquire := authz.ConnectionOwner(who), l.srv.deps.Users.Acquire
+	if replaces {
+		acquire = l.srv.deps.Users.AcquireReplacement
+	}
+	if err := acquire(owner); err != nil {
 		return err
 	}
 	l.owner = owner

@@ -91,5 +91,6 @@ type Transport interface {
 
 // Gate is a [Transport] that can reject an authenticated caller before the welcome frame.
 type Gate interface {
-	Admit(who *auth.Principal) error
+	// Admit is told whether the connection replaces another of the same device.
+	Admit(who *auth.Principal, replaces bool) error
 }

@@ -33,6 +33,12 @@ func (r *Registry) Len() int {
 	return len(r.sessions)
 }
 
+func (r *Registry) has(k deviceKey) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.sessions[k] != nil
+}
+
 // register records s as the session of a device. If the device already has a session, register returns whichever session has the older
 // connection, and the caller must end that session. The returned session can be s itself, because the hello of an abandoned connection can
 // arrive after the client has reconnected.

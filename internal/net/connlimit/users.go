@@ -30,13 +30,19 @@ func NewUsers(most int) *Users {
 }
 
 // Acquire counts a connection, or returns an error if its user is at the limit. It does not count connections of the user "".
-func (u *Users) Acquire(user chat.UserID) error {
+func (u *Users) Acquire(user chat.UserID) error { return u.acquire(user, 1) }
+
+// AcquireReplacement is like [Users.Acquire], for a connection that is about to end another of its user. That one counts until it has
+// closed, so a replacement may exceed the limit. It fails at twice the limit, which bounds the connections that are still closing.
+func (u *Users) AcquireReplacement(user chat.UserID) error { return u.acquire(user, 2) }
+
+func (u *Users) acquire(user chat.UserID, factor int) error {
 	if u == nil || user == "" {
 		return nil
 	}
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	if u.open[user] >= u.most {
+	if u.open[user] >= factor*u.most {
 		u.refused++
 		const format = "this user has reached the limit of %d WebSockets, event streams, live views and long polls on one server " +
 			"(limits.user_connections); close some of them"
@@ -46,7 +52,7 @@ func (u *Users) Acquire(user chat.UserID) error {
 	return nil
 }
 
-// Release stops counting a connection that [Users.Acquire] has accepted.
+// Release stops counting a connection that [Users.Acquire] or [Users.AcquireReplacement] has accepted.
 func (u *Users) Release(user chat.UserID) {
 	if u == nil || user == "" {
 		return
