@@ -41,7 +41,8 @@ func (r *Recipients) Add(keyOrFile string) error {
 	}
 	more, err := age.ParseRecipients(bytes.NewReader(trimLines(content)))
 	if err != nil {
-		return errors.New("invalid recipient: expected age public keys (age1…), one per line; age-keygen -y prints the public key of a secret key")
+		return fmt.Errorf("invalid recipient%s: expected age public keys (age1…), one per line; age-keygen -y prints the public key of a secret key",
+			textfile.Suspect(content))
 	}
 	if *r = append(*r, more...); len(*r) > recipientsMax {
 		return fmt.Errorf("too many recipients: a backup can have at most %d", recipientsMax)
@@ -61,10 +62,34 @@ func (i *Identities) Add(file string) error {
 	}
 	more, err := age.ParseIdentities(bytes.NewReader(trimLines(content)))
 	if err != nil {
-		return fmt.Errorf("%s is not an age identity file: expected lines that begin with AGE-SECRET-KEY-, as written by age-keygen", file)
+		return fmt.Errorf("%s is not an age identity file: %s; expected lines that begin with AGE-SECRET-KEY-, as written by age-keygen",
+			file, identityFault(content))
 	}
 	*i = append(*i, more...)
 	return nil
+}
+
+// identityFault says why age rejects an identity file. The library's own error may quote a key.
+func identityFault(content []byte) string {
+	number := 0
+	for line := range strings.Lines(string(content)) {
+		number++
+		if line = strings.TrimSpace(line); line == "" || line[0] == '#' {
+			continue
+		}
+		switch _, err := age.ParseIdentities(strings.NewReader(line)); {
+		case err == nil:
+		case textfile.Unseen(line) != "":
+			return fmt.Sprintf("line %d begins or ends with %s", number, textfile.Unseen(line))
+		case strings.HasPrefix(line, "age1"):
+			return fmt.Sprintf("line %d is a public key", number)
+		case strings.HasPrefix(line, "AGE-SECRET-KEY-"):
+			return fmt.Sprintf("the key on line %d is incomplete, mistyped or followed by other text", number)
+		default:
+			return fmt.Sprintf("line %d is neither a secret key nor a comment", number)
+		}
+	}
+	return "it is empty, or has only comments"
 }
 
 // MarshalText encodes the secret keys as an identity file.

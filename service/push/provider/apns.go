@@ -63,7 +63,7 @@ type APNS struct {
 func NewAPNS(key APNSKey, sandbox bool, client *http.Client, clock *clustertime.Clock) (*APNS, error) {
 	private, err := jwt.ParseECPrivateKeyFromPEM(key.File)
 	if err != nil {
-		return nil, fmt.Errorf("invalid APNs key: expected a .p8 file from Apple: %w", err)
+		return nil, fmt.Errorf("invalid APNs key: expected a .p8 file from Apple: %w", explainPEM(key.File, err))
 	}
 	return &APNS{Service: apnsService, SandboxService: apnsSandbox, sandbox: sandbox, client: client, clock: clock, key: key, private: private}, nil
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/golang-jwt/jwt/v5"
 
+	"github.com/chatnode/chatnode/internal/fs/textfile"
 	"github.com/chatnode/chatnode/internal/wake"
 	"github.com/chatnode/chatnode/service/push"
 )
@@ -58,14 +59,14 @@ var errAccount = errors.New("cannot authenticate with the FCM service account")
 func NewFCM(keyFile []byte, client *http.Client) (*FCM, error) {
 	f := &FCM{Service: fcmService, client: client}
 	if err := json.Unmarshal(keyFile, &f.account); err != nil {
-		return nil, fmt.Errorf("invalid FCM service account key file: expected the JSON file downloaded from Google: %w", err)
+		return nil, fmt.Errorf("invalid FCM service account key file: expected the JSON file downloaded from Google: %w%s", err, textfile.Suspect(keyFile))
 	}
 	if f.account.Project == "" || f.account.Email == "" || f.account.TokenURI == "" {
 		return nil, errors.New("invalid FCM service account key file: expected JSON with project_id, client_email, private_key and token_uri")
 	}
 	var err error
 	if f.key, err = jwt.ParseRSAPrivateKeyFromPEM([]byte(f.account.Key)); err != nil {
-		return nil, fmt.Errorf("private_key: %w", err)
+		return nil, fmt.Errorf("private_key: %w", explainPEM([]byte(f.account.Key), err))
 	}
 	return f, nil
 }

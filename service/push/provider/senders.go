@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"encoding/pem"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -59,6 +61,15 @@ func readKeyFile(file string) ([]byte, error) {
 		return nil, fmt.Errorf("the key file %s is empty", file)
 	}
 	return content, err
+}
+
+// explainPEM replaces the JWT library's error about a key, which is the same for every damage that copying does to a PEM text.
+func explainPEM(key []byte, err error) error {
+	if block, _ := pem.Decode(key); block != nil {
+		return err
+	}
+	return errors.New("the text has no intact PEM block" + textfile.Suspect(key) + ": it needs the lines -----BEGIN PRIVATE KEY----- and " +
+		"-----END PRIVATE KEY-----, without indentation or quotes, and with real line breaks; use the file as it was downloaded")
 }
 
 // Post sends a webhook request.
