@@ -24,6 +24,8 @@ type mixedConv struct {
 	id      chat.ConvID
 	direct  bool
 	members []*mixedUser // the active users come first, and the first of them creates the conversation
+
+	audience struct{ active, offline int } // the numbers of members
 }
 
 // prepare creates the accounts, conversations and push subscriptions, and connects the n active users.
@@ -64,6 +66,8 @@ func (p *mixedPoint) populate(n int) []*mixedUser {
 				for _, i := range indexes {
 					c.members = append(c.members, users[i])
 				}
+				c.audience.active, _ = slices.BinarySearch(indexes, n)
+				c.audience.offline = len(indexes) - c.audience.active
 				if c.direct {
 					c.id = chat.DirectID(c.members[0].id, c.members[1].id)
 				} else {

@@ -11,9 +11,9 @@ import (
 	"strconv"
 )
 
-// Metric reads a metric without labels from every node that has it.
+// Metric reads a metric from every node that has it. A name without labels selects all of its series.
 func (t *Target) Metric(ctx context.Context, name string) (values []float64, err error) {
-	line := regexp.MustCompile(`(?m)^` + regexp.QuoteMeta(name) + ` (.+)`)
+	line := regexp.MustCompile(`(?m)^` + regexp.QuoteMeta(name) + `(?:\{.*\})? (.+)`)
 	for _, n := range t.Nodes {
 		found, err := t.scrape(ctx, n.URL+"/metrics", line)
 		if err != nil {
