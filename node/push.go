@@ -70,7 +70,7 @@ func (n *Node) startEmailNotices() {
 
 func (n *Node) pushDeps() push.Deps {
 	return push.Deps{
-		Clock: n.clock, CPU: n.cpu, Secret: n.secrets.Signer,
+		Self: n.self, Clock: n.clock, CPU: n.cpu, Secret: n.secrets.Signer,
 		Led: n.ledAndRaised, View: n.ledView, Propose: n.leaderJobs().Apply, Router: n.router, Active: n.presenceOwners.Active, Logger: n.log,
 		Follow: func(u chat.UserID, moved func()) func() { return n.follows.Open(u, func(shard.GroupID) { moved() }) },
 	}

@@ -4,12 +4,15 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/internal/mono"
@@ -57,6 +60,43 @@ func TestNotificationCostIsIndependentOfAccountsAndConversations(t *testing.T) {
 	few, many := cost(50), cost(500)
 	if many.requests != few.requests || many.responseBytes > few.responseBytes*5/4 { // larger numbers take more bytes
 		t.Errorf("a notification costs %+v with 50 other accounts and unread conversations, and %+v with 500", few, many)
+	}
+}
+
+// The notification of a short message takes one round of reads, besides that for the sender's name. A long message takes one more, and so
+// do the blocks below feature level 10.
+func TestRoundsOfANotification(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		text   string
+		level  fsm.Level
+		rounds int
+	}{
+		"short":   {"hello", fsm.Level10, 2},
+		"long":    {strings.Repeat("hello ", 50), fsm.Level10, 3},
+		"level 9": {"hello", fsm.Level9, 4},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				w := newTestCluster(t)
+				w.stop()
+				w.m.Level = uint32(c.level)
+				w.start()
+				w.create("tea", "ann", "bob", "cy")
+				w.subscribe("bob", "phone")
+				w.wait(time.Minute)
+				w.must("tea", conv.Append{Conv: "tea", Sender: "ann", Device: "phone", ClientID: w.id(), Text: c.text})
+				w.wait(readTime - time.Millisecond)
+				w.set(func() { w.rounds = 0 })
+				w.wait(time.Second)
+				w.heard(map[string][]chat.Seq{"bob tea": {2}})
+				w.set(func() {
+					if w.rounds != c.rounds || !slices.Equal(w.payloads, []string{c.text}) {
+						t.Errorf("the notification %q took %d rounds of reads, want %d", w.payloads, w.rounds, c.rounds)
+					}
+				})
+			})
+		})
 	}
 }
 

@@ -2,6 +2,7 @@ package push
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"time"
 
@@ -146,7 +147,7 @@ func (w *Worker) newest(ctx context.Context, u chat.UserID, n *news, seq chat.Se
 	q := reads.Query{Conv: n.Conv, User: u, Mode: reads.Before, Seq: seq + 1, Limit: newestMax, Freshness: reads.Freshness{Level: wire.Leader}}
 	timeline := !addressed && n.Erased > 0 // otherwise the simpler query is enough
 	for range pagesMax {
-		p, err := router.Ask(ctx, w.deps.Router, reads.MessagesQuery{Query: q, Timeline: timeline})
+		p, err := w.messagesBefore(ctx, n, reads.MessagesQuery{Query: q, Timeline: timeline})
 		if err != nil {
 			return nil, err
 		}
@@ -164,7 +165,7 @@ func (w *Worker) newest(ctx context.Context, u chat.UserID, n *news, seq chat.Se
 				return nil, nil
 			}
 			own := e.Sender == u && !rows.ScheduledToSelf(n.Conv, u, e.Device)
-			omitted := own || blocked[e.Sender] || n.Seen.Has(e.Seq)
+			omitted := own || slices.Contains(blocked, e.Sender) || n.Seen.Has(e.Seq)
 			if current := presentOf(e, p.Notes); current != nil && !omitted {
 				return current, nil
 			}
@@ -177,11 +178,25 @@ func (w *Worker) newest(ctx context.Context, u chat.UserID, n *news, seq chat.Se
 	return nil, nil
 }
 
-// blockedSenders returns the senders of unread entries whom the user has blocked. In a direct conversation, the state machine already
+// messagesBefore returns at least the last message that a query selects. It needs no read if that is the whole message in the row.
+func (w *Worker) messagesBefore(ctx context.Context, n *news, q reads.MessagesQuery) (reads.Messages, error) {
+	if n.Details != nil && n.Details.Last.Seq+1 == q.Seq {
+		row := wire.FeedRow{Conv: n.Conv, MsgNo: n.MsgNo, Last: &n.Details.Last}
+		if e, whole := row.Entry(); whole {
+			return reads.Messages{Page: reads.Page{Entries: []chat.Entry{e}, Before: true}}, nil
+		}
+	}
+	return router.Ask(ctx, w.deps.Router, q)
+}
+
+// blockedSenders returns at least the senders of unread entries whom the user has blocked. In a direct conversation, the state machine already
 // rejects their messages.
-func (w *Worker) blockedSenders(ctx context.Context, u chat.UserID, n *news, entries []chat.Entry) map[chat.UserID]bool {
+func (w *Worker) blockedSenders(ctx context.Context, u chat.UserID, n *news, entries []chat.Entry) []chat.UserID {
 	if rows.IsDirect(n.Conv) {
 		return nil
+	}
+	if n.blocks.complete {
+		return n.blocks.users
 	}
 	var senders []chat.UserID
 	for i := range entries {
@@ -189,7 +204,7 @@ func (w *Worker) blockedSenders(ctx context.Context, u chat.UserID, n *news, ent
 			senders = append(senders, entries[i].Sender)
 		}
 	}
-	return w.blocksOf(u).Blocked(ctx, senders)
+	return slices.Collect(maps.Keys(w.blocksOf(u).Blocked(ctx, senders)))
 }
 
 func (w *Worker) newMessage(ctx context.Context, u chat.UserID, r *reads.FeedRow, e *present) message {

@@ -93,7 +93,9 @@ func (w *Worker) notify(ctx context.Context, t *task) time.Duration {
 		return activeTime
 	}
 	t.waited = false
-	all, err := w.feedOf(ctx, s.summaryOf(t.user))
+	q := s.summaryOf(t.user)
+	q.details = true
+	all, err := w.feedOf(ctx, q)
 	if err != nil {
 		return w.retry(t, err)
 	}
@@ -230,7 +232,7 @@ func choose(all *feed, u chat.UserID, s *state) (listed []news, over []user.News
 		if i.Conv == "" {
 			for _, r := range all.rows {
 				if r.TimeMS >= i.TimeMS && r.MsgNo > s.told[r.Conv] && s.isNews(&r) {
-					listed = append(listed, news{FeedRow: r, told: s.told[r.Conv], choice: s.rule().choice(&r)})
+					listed = append(listed, news{FeedRow: r, told: s.told[r.Conv], choice: s.rule().choice(&r), blocks: all.blocks})
 				}
 			}
 			if all.partial {
@@ -251,7 +253,7 @@ func choose(all *feed, u chat.UserID, s *state) (listed []news, over []user.News
 		case at < 0 || all.rows[at].ReadNo >= i.No && all.rows[at].Threads == 0 || !s.isNews(&all.rows[at]):
 			over = append(over, user.News{User: u, Conv: i.Conv, No: i.No})
 		default:
-			listed = append(listed, news{FeedRow: all.rows[at], told: i.Pushed, choice: s.rule().choice(&all.rows[at])})
+			listed = append(listed, news{FeedRow: all.rows[at], told: i.Pushed, choice: s.rule().choice(&all.rows[at]), blocks: all.blocks})
 		}
 	}
 	slices.SortFunc(listed, func(a, b news) int {

@@ -91,6 +91,35 @@ func TestBlockedSenderDoesNotNotify(t *testing.T) {
 	})
 }
 
+// After a plain message has been recorded for bob, and just before it is due, something makes the notification unwanted.
+func TestLastMomentChangeStopsANotification(t *testing.T) {
+	t.Parallel()
+	direct := chat.DirectID("ann", "bob")
+	for name, change := range map[string]func(*testCluster){
+		"read": func(w *testCluster) { w.read("tea", "bob") },
+		"deleted": func(w *testCluster) {
+			w.must("tea", conv.Act{Conv: "tea", Sender: "ann", Device: "phone", ClientID: w.id(), Type: chat.Redact, Target: 2})
+		},
+		"blocked": func(w *testCluster) {
+			w.must(string(direct), conv.SetMark{Conv: direct, User: "bob", Device: "phone", Mask: rows.Blocks, Flags: rows.Blocks})
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				w := newTestCluster(t)
+				w.create("tea", "ann", "bob", "cy")
+				w.subscribe("bob", "phone")
+				w.wait(time.Minute)
+				w.say("tea", "ann")
+				w.wait(readTime - time.Millisecond)
+				change(w)
+				w.wait(time.Minute)
+				w.heard(map[string][]chat.Seq{})
+			})
+		})
+	}
+}
+
 func TestNoticesOfThreads(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

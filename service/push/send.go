@@ -18,6 +18,7 @@ type news struct {
 	reads.FeedRow
 	told     chat.MsgNo  // all subscriptions have been notified up to this message
 	choice   chat.Notify // all messages, or mentions only
+	blocks   blocks      // as read together with the row
 	ring     chat.Seq    // the ID of a call, if this is only its ring; see [withRings]
 	messages []message   // loaded on demand
 	over     bool        // nothing is left to notify about

@@ -19,6 +19,7 @@ const usersAtOnce = 256
 
 // Deps holds the dependencies of a [Service].
 type Deps struct {
+	Self    shard.NodeID
 	Led     func() []shard.GroupID
 	View    func(g shard.GroupID) (View, error)                             // fails unless this node leads g
 	Propose func(ctx context.Context, g shard.GroupID, c fsm.Command) error // only for Raft groups that this node leads

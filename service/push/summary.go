@@ -30,6 +30,10 @@ type summaryQuery struct {
 	// If recent is set, the rows that may trigger a notification and have a message at or after sinceMS are returned too.
 	recent  bool
 	sinceMS int64
+
+	// With details, the rows have [reads.FeedRow.Details] and the response has the user's blocks, so that most notifications need no further
+	// read. It is ignored below feature level 10.
+	details bool
 }
 
 func (q *summaryQuery) walk(c *flat.Codec) {
@@ -37,7 +41,7 @@ func (q *summaryQuery) walk(c *flat.Codec) {
 	flat.Str8s(c, &q.convs, summaryConvsMax)
 	flat.Byte(c, &q.Groups)
 	flat.Uint(c, &q.NowMS)
-	c.Flags(&q.recent)
+	c.Flags(&q.recent, &q.details)
 	flat.Uint(c, &q.sinceMS)
 }
 
@@ -57,7 +61,7 @@ func Answer(dst []byte, r fsm.Reader, g shard.GroupID, req []byte) ([]byte, erro
 		return dst, fsm.ErrRead()
 	}
 	var summary reads.Feed
-	for list := (reads.FeedQuery{User: q.user}); ; {
+	for list := (reads.FeedQuery{User: q.user, Blocks: q.details}); ; {
 		page, err := reads.ReadFeed(v, uint32(g), list)
 		if err != nil {
 			return dst, err
@@ -69,12 +73,17 @@ func Answer(dst []byte, r fsm.Reader, g shard.GroupID, req []byte) ([]byte, erro
 				summary.Unread += q.wanted(row)
 			}
 		}
-		if !page.More {
+		if summary.Blocked = page.Blocked; !page.More {
 			break
 		}
 		list.Before = page.Rows[len(page.Rows)-1].Place()
 	}
 	if len(summary.Rows) <= reads.FeedRowsMax {
+		if q.details {
+			if err := reads.AddDetails(v, uint32(g), q.user, summary.Rows); err != nil {
+				return dst, err
+			}
+		}
 		if out := reads.AppendFeed(dst, &summary); len(out)-len(dst) <= summaryBytesMax {
 			return out, nil
 		}
@@ -86,6 +95,7 @@ func Answer(dst []byte, r fsm.Reader, g shard.GroupID, req []byte) ([]byte, erro
 // whole conversation list instead.
 func readSummary(ctx context.Context, r Reader, q summaryQuery) (feed, error) {
 	return router.WithStableMap(r, func(m *shard.Map) (f feed, err error) {
+		q.details = q.details && fsm.Level(m.Level) >= fsm.Level10
 		at := router.Locate(ctx, r, m, q.user)
 		groups := q.groupsIn(m, at)
 		at.Others(groups, func(_ shard.GroupID, s *listindex.Summary) { f.omitted += q.badgeOf(s) })
@@ -96,6 +106,7 @@ func readSummary(ctx context.Context, r Reader, q summaryQuery) (feed, error) {
 		if err != nil {
 			return f, err
 		}
+		allBlocks := q.details && !at.Known // a list index omits Raft groups
 		for _, part := range parts {
 			f.partial = f.partial || !part.Answered
 			if len(part.Answer) == 0 {
@@ -109,7 +120,10 @@ func readSummary(ctx context.Context, r Reader, q summaryQuery) (feed, error) {
 				return readGroups(ctx, r, at.Groups(nil), q.user, nil)
 			}
 			f.rows, f.omitted = append(f.rows, page.Rows...), f.omitted+page.Unread
+			f.blocks.users = append(f.blocks.users, page.Blocked...)
+			allBlocks = allBlocks && len(page.Blocked) < reads.BlockedMax
 		}
+		f.blocks.complete = allBlocks && !f.partial
 		return f, nil
 	})
 }

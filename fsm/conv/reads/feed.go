@@ -32,6 +32,7 @@ type FeedQuery struct {
 
 	OpenOnly bool // omit end-to-end encrypted conversations from rows and counts; feature level 3
 	Details  bool // set [FeedRow.Details] and [Feed.Blocked]; feature level 6
+	Blocks   bool // set only [Feed.Blocked]; for [ReadFeed], because a request does not encode it
 
 	// MinVersion is the version of the user's latest list index entry for this Raft group. A former leader that has not reached it must not
 	// respond, because the caller's sync token will claim that change.
@@ -302,9 +303,11 @@ func ReadFeed(v FeedView, group uint32, q FeedQuery) (Feed, error) {
 	if err := omitRepliesBelowLevel9(v, group, f.Rows); err != nil {
 		return Feed{}, err
 	}
-	if q.Details {
+	if q.Details || q.Blocks {
 		f.Blocked = l.blocked
-		if err := addDetails(v, group, q.User, f.Rows); err != nil {
+	}
+	if q.Details {
+		if err := AddDetails(v, group, q.User, f.Rows); err != nil {
 			return Feed{}, err
 		}
 	}

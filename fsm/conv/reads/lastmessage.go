@@ -77,8 +77,8 @@ func (d *RowDetails) walkWhole(c *flat.Codec) {
 	}
 }
 
-// addDetails sets [FeedRow.Details] in each row.
-func addDetails(r fsm.Reader, group uint32, user chat.UserID, list []FeedRow) (err error) {
+// AddDetails sets [FeedRow.Details] in each row.
+func AddDetails(r fsm.Reader, group uint32, user chat.UserID, list []FeedRow) (err error) {
 	for i := 0; i < len(list) && err == nil; i++ {
 		if row := &list[i]; row.Role == chat.NoRole || row.Excluded {
 			row.Details = new(RowDetails)
