@@ -3,6 +3,7 @@ package fsm
 import (
 	"fmt"
 	"math"
+	"time"
 
 	"google.golang.org/protobuf/encoding/protowire"
 
@@ -49,6 +50,17 @@ func Deferrable(cmd []byte) bool {
 	tag := tagOf(cmd)
 	return tag == TagMarks || tag == TagPushed
 }
+
+// recordBytesMax is far below the size of a full batch of records, after which the sender has more to propose.
+const recordBytesMax = 2 << 10
+
+// BrieflyDeferrable is like [Deferrable], and includes commands that may wait only if another entry is likely to follow very soon.
+func BrieflyDeferrable(cmd []byte) bool {
+	return Deferrable(cmd) || tagOf(cmd) == TagDue && len(cmd) <= recordBytesMax
+}
+
+// BriefDeferral is the longest wait of a [BrieflyDeferrable] command in a busy Raft group.
+const BriefDeferral = 180 * time.Millisecond
 
 const opDecode = "decode command"
 

@@ -1,6 +1,7 @@
 package raftgroup
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -13,6 +14,7 @@ import (
 var (
 	readPosition = fsm.Encode(nil, conv.Marks{Conv: "a"})
 	notified     = fsm.Encode(nil, user.Pushed{User: "ann"})
+	record       = fsm.Encode(nil, user.Due{User: "ann"})
 )
 
 func TestDeferredCommandsShareEntries(t *testing.T) {
@@ -84,6 +86,27 @@ func TestDeferredCommandsShareEntries(t *testing.T) {
 	propose(readPosition)
 	wantEntry("the entry after a quiet tick", 1)
 
+	propose(record)
+	wantEntry("the entry of a record in a quiet group", 1)
+
+	for range busyCommands {
+		propose(command("message"))
+		wantEntry("the entry of a message", 1)
+	}
+	p.tick(1)
+	p.set(func() { p.timeout = time.AfterFunc(time.Hour, func() {}) }) // the test ends the brief deferrals
+	wantDeferred(record, readPosition)
+	p.tick(1)
+	wantDeferred(notified)
+	propose(command("message"))
+	wantEntry("the entry of a message in a busy group", 4)
+	wantDeferred(readPosition)
+	p.endBriefDeferral()
+	wantEntry("the entry after a brief deferral", 1)
+	wantDeferred(readPosition)
+	propose(fsm.Encode(nil, user.Due{User: "ann", News: slices.Repeat([]user.News{{User: "ann", Conv: "a", No: 1}}, user.NewsMax)}))
+	wantEntry("the entry of a full batch of records", 2)
+
 	p.tick(deferredPerNode)
 	propose(notified)
 	wantEntry("the first entry on a node with many groups", 1)
@@ -103,4 +126,19 @@ func TestDeferredCommandsNeedNoOtherTraffic(t *testing.T) {
 		defer p.mu.Unlock()
 		return p.clock >= 3*upkeepEvery
 	})
+}
+
+// The messages of a busy group stop, and the upkeep does not tick. A deferred command still gets its entry.
+func TestBriefDeferralEnds(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 1, calmConfig())
+	c.boot(1)
+	c.put(1, "first")
+	p := newProposer(c.leader(1).host.group(1))
+	defer p.stop()
+	p.begin()
+	p.set(func() { p.busy, p.mayDefer = true, deferredPerGroup })
+	results := make(chan error, 1)
+	p.propose(record, func(_ fsm.Result, err error) { results <- err })
+	wait.True(t, "the result", func() bool { return len(results) == 1 })
 }

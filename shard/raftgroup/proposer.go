@@ -59,6 +59,8 @@ type proposer struct {
 func newProposer(g *group) *proposer {
 	p := &proposer{g: g}
 	p.work.L, p.moved.L = &p.mu, &p.mu
+	p.timeout = time.AfterFunc(fsm.BriefDeferral, p.endBriefDeferral)
+	p.timeout.Stop()
 	for range entriesMax {
 		p.wg.Go(p.run)
 	}
