@@ -39,6 +39,7 @@ export declare class Client<S extends Sealer = Sealer> {
     private readonly subscriptions;
     private readonly feeds;
     private readonly histories;
+    private readonly proven;
     private readonly requests;
     private readonly outgoing;
     private readonly marks;

@@ -43,6 +43,7 @@ export class Client {
     subscriptions;
     feeds = new Set();
     histories = new Map();
+    proven = new Map();
     requests;
     outgoing;
     marks;
@@ -265,7 +266,7 @@ export class Client {
             throw new ChatError("exists", `${conv} is already being verified: close that History first`);
         const left = () => this.histories.delete(conv);
         const delivered = () => Math.max(0, ...this.subscriptions.of(conv).map(({ next }) => next - 1));
-        const history = new History(conv, this, this.storage, () => `history/${this.user}/${conv}`, changed, left, delivered);
+        const history = new History(conv, this, this.storage, () => `history/${this.user}/${conv}`, changed, left, delivered, this.proven);
         this.histories.set(conv, history);
         void history.start();
         return history;
@@ -515,6 +516,7 @@ export class Client {
         this.emit("restored", cluster);
     }
     disconnected() {
+        this.proven.clear();
         this.requests.disconnected();
         this.presence.disconnected();
         this.outgoing.disconnected();

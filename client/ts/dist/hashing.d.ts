@@ -1,2 +1,2 @@
 export { leafOf, replacementOf } from "./leaf.js";
-export { isPrefix, rootOfRun, treeOfLast } from "./merkle.js";
+export { isPrefix, rootBeforeLast, rootOfRun, treeOfLast } from "./merkle.js";

@@ -1,3 +1,3 @@
 // The hashing code that history.ts loads on first use.
 export { leafOf, replacementOf } from "./leaf.js";
-export { isPrefix, rootOfRun, treeOfLast } from "./merkle.js";
+export { isPrefix, rootBeforeLast, rootOfRun, treeOfLast } from "./merkle.js";

@@ -1,4 +1,5 @@
 import { ChatError } from "./errors.js";
+import type { Tree } from "./merkle.js";
 import type { Entry, Level, Page, Proof } from "./protocol.js";
 import type { Storage } from "./storage.js";
 /** A Merkle root. Two devices have the same root for a given size only if they have the same history. */
@@ -34,6 +35,7 @@ export declare class History {
     private readonly changed;
     private readonly left;
     private readonly delivered?;
+    private readonly proven;
     /**
      * The verification state. `broken` means that the history differs from what this device saw earlier. `unchecked` means
      * that verification could not be completed; see `error`.
@@ -55,7 +57,8 @@ export declare class History {
     private timer;
     private again;
     constructor(conv: string, source: HistorySource, storage: Storage, key: () => string, // a function, because the user may be unknown until the first connection
-    changed: (() => void) | undefined, left: () => void, delivered?: (() => number) | undefined);
+    changed: (() => void) | undefined, left: () => void, delivered?: (() => number) | undefined, // the subscriptions deliver only later entries
+    proven?: Map<string, Tree>);
     /** The root of all entries that have been verified. */
     get root(): Root | undefined;
     /**
@@ -69,10 +72,18 @@ export declare class History {
     close(): void;
     /** Verifies that the current history extends the stored root. The client calls this automatically. */
     start(): Promise<void>;
-    /** Used by the client to add new entries from a subscription. */
+    /** Used by the client to add new entries from a subscription. While a check is starting, the latest entry saves it a request. */
     take(entries: Entry[]): void;
     /** Compares a root from an acknowledgment or from `Client.info` with the locally computed root of the same size. */
     claim({ size, root }: Root): void;
+    /**
+     * Returns the tree of at least `least` entries with as few requests as possible, or undefined if anything is amiss. It never raises an alarm,
+     * because it may ask a replica that is behind.
+     */
+    private confirm;
+    /** Returns the tree of the leader's whole history, or enters the state `broken` if that does not extend the known root. */
+    private establish;
+    private remember;
     /** A proof for a given size never changes. */
     private prove;
     private keep;

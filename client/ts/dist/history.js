@@ -2,6 +2,7 @@ import { asChatError, ChatError } from "./errors.js";
 import { fromLeader } from "./leader-read.js";
 import { tell } from "./retry.js";
 const rootsMax = 256;
+const provenMax = 1000; // conversations
 const earlyMax = 1000; // entries buffered while a check is running
 const saveAfter = 1000;
 const againAfter = 5000; // retry delay after a temporary error, in ms
@@ -27,6 +28,7 @@ export class History {
     changed;
     left;
     delivered;
+    proven;
     /**
      * The verification state. `broken` means that the history differs from what this device saw earlier. `unchecked` means
      * that verification could not be completed; see `error`.
@@ -48,7 +50,8 @@ export class History {
     timer; // delays saving the root
     again;
     constructor(conv, source, storage, key, // a function, because the user may be unknown until the first connection
-    changed, left, delivered) {
+    changed, left, delivered, // the subscriptions deliver only later entries
+    proven = new Map()) {
         this.conv = conv;
         this.source = source;
         this.storage = storage;
@@ -56,6 +59,7 @@ export class History {
         this.changed = changed;
         this.left = left;
         this.delivered = delivered;
+        this.proven = proven;
     }
     /** The root of all entries that have been verified. */
     get root() {
@@ -113,31 +117,15 @@ export class History {
         clearTimeout(this.again);
         this.starting = true;
         try {
-            const newest = async (level) => (await this.source.history(this.conv, { limit: 1, level })).entries.at(-1);
             const stored = () => this.storage.get(this.key()).catch(() => undefined);
             const key = this.key();
             const early = stored(); // read the storage while the connection is being established
+            const load = async () => this.root ?? (await (this.key() === key ? early : stored()));
             const least = this.delivered?.() ?? 0;
-            let [last] = await Promise.all([fromLeader(newest, (entry) => !!entry && entry.seq >= least), loadHashing()]);
-            const known = this.root ?? (await (this.key() === key ? early : stored()));
-            // Another tab may have stored a later root in the meantime, or the leader may be out of date.
-            if (last && known && known.size > last.seq)
-                last = await newest();
-            if (!last)
-                throw new ChatError("not_found", "the conversation has no entries to check");
-            const size = last.seq;
-            if (known && known.size > size)
-                return this.broke(known, undefined);
-            const [proof, growth] = await Promise.all([
-                this.prove({ seq: size, size }),
-                known && this.prove({ from_size: known.size, size }),
-            ]);
-            const tree = hashing.treeOfLast(size, hashing.leafOf(this.conv, last), proof.path);
-            if (tree?.root() !== proof.root)
-                return this.broke({ size, root: proof.root }, tree && { size, root: tree.root() });
-            if (known && growth && !hashing.isPrefix(known.size, size, known.root, proof.root, growth.path)) {
-                return this.broke(known, { size: known.size, root: growth.from_root ?? "" });
-            }
+            const tree = (least && (await this.confirm(load, least))) || (await this.establish(load, least));
+            if (!tree)
+                return;
+            const known = await load();
             this.tree = tree;
             this.keep();
             this.since ||= known?.since ?? this.source.now();
@@ -155,7 +143,7 @@ export class History {
         }
         this.take(this.early.splice(0));
     }
-    /** Used by the client to add new entries from a subscription. */
+    /** Used by the client to add new entries from a subscription. While a check is starting, the latest entry saves it a request. */
     take(entries) {
         if (this.starting) {
             this.early = this.early.concat(entries).slice(-earlyMax);
@@ -186,6 +174,72 @@ export class History {
         if (this.tree && size > this.tree.size && this.claims.size < rootsMax)
             this.claims.set(size, root);
     }
+    /**
+     * Returns the tree of at least `least` entries with as few requests as possible, or undefined if anything is amiss. It never raises an alarm,
+     * because it may ask a replica that is behind.
+     */
+    async confirm(load, least) {
+        const { conv, source } = this;
+        const known = await load();
+        const proven = this.proven.get(conv);
+        const size = Math.max(least, known?.size ?? 0);
+        if (proven?.size === size && proven.root() === known?.root)
+            return proven;
+        const level = known && !proven ? "leader" : "stale"; // only the leader can tell that a stored root has survived the time without a connection
+        const read = async () => (await source.history(conv, { after: size - 1, limit: 1, level })).entries[0];
+        try {
+            const [last, { root, path }, growth] = await Promise.all([
+                this.early.find(({ seq }) => seq === size) ?? read(),
+                source.proof(conv, { seq: size, size, level }),
+                known && size > known.size + 1 ? source.proof(conv, { from_size: known.size, size, level }) : undefined,
+                loadHashing(),
+            ]);
+            const tree = last && hashing.treeOfLast(size, hashing.leafOf(conv, last), path);
+            if (!tree || tree.root() !== root)
+                return undefined;
+            if (!known)
+                return this.remember(tree);
+            const earlier = known.size === size ? root : hashing.rootBeforeLast(path);
+            const isExtension = growth ? hashing.isPrefix(known.size, size, known.root, root, growth.path) : earlier === known.root;
+            return isExtension ? this.remember(tree) : undefined;
+        }
+        catch {
+            return undefined; // `establish` reports the error if it lasts
+        }
+    }
+    /** Returns the tree of the leader's whole history, or enters the state `broken` if that does not extend the known root. */
+    async establish(load, least) {
+        const newest = async (level) => (await this.source.history(this.conv, { limit: 1, level })).entries.at(-1);
+        let [last] = await Promise.all([fromLeader(newest, (entry) => !!entry && entry.seq >= least), loadHashing()]);
+        const known = await load();
+        // Another tab may have stored a later root in the meantime, or the leader may be out of date.
+        if (last && known && known.size > last.seq)
+            last = await newest();
+        if (!last)
+            throw new ChatError("not_found", "the conversation has no entries to check");
+        const size = last.seq;
+        if (known && known.size > size)
+            return this.broke(known, undefined);
+        const [proof, growth] = await Promise.all([
+            this.prove({ seq: size, size }),
+            known && this.prove({ from_size: known.size, size }),
+        ]);
+        const tree = hashing.treeOfLast(size, hashing.leafOf(this.conv, last), proof.path);
+        if (tree?.root() !== proof.root)
+            return this.broke({ size, root: proof.root }, tree && { size, root: tree.root() });
+        if (known && growth && !hashing.isPrefix(known.size, size, known.root, proof.root, growth.path)) {
+            return this.broke(known, { size: known.size, root: growth.from_root ?? "" });
+        }
+        return this.remember(tree);
+    }
+    remember(tree) {
+        const { proven, conv } = this;
+        proven.delete(conv);
+        if (proven.size >= provenMax)
+            proven.delete(proven.keys().next().value);
+        proven.set(conv, tree);
+        return tree;
+    }
     /** A proof for a given size never changes. */
     prove(of) {
         return fromLeader((level) => this.source.proof(this.conv, { ...of, level }));
@@ -211,6 +265,7 @@ export class History {
         throw this.error;
     }
     broke(expected, found) {
+        this.proven.delete(this.conv);
         this.expected = expected;
         this.found = found;
         this.enter("broken", new ChatError("corrupt", "the history differs from what this device saw earlier"));

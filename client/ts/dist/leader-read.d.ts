@@ -4,3 +4,8 @@ import type { Level } from "./protocol.js";
  * result cannot change, or where a subscription, whose first read is linearizable, delivers whatever the result lacks.
  */
 export declare function fromLeader<T>(read: (level?: Level) => Promise<T>, current?: (result: T) => boolean): Promise<T>;
+/**
+ * Like {@link fromLeader}, but first asks the nearest replica, which usually saves a request between nodes. `current` must recognize every
+ * result that is too old.
+ */
+export declare function fromReplica<T>(read: (level?: Level) => Promise<T>, current: (result: T) => boolean): Promise<T>;

@@ -16,3 +16,19 @@ export async function fromLeader(read, current = () => true) {
     }
     return read();
 }
+/**
+ * Like {@link fromLeader}, but first asks the nearest replica, which usually saves a request between nodes. `current` must recognize every
+ * result that is too old.
+ */
+export async function fromReplica(read, current) {
+    try {
+        const result = await read("stale");
+        if (current(result))
+            return result;
+    }
+    catch (error) {
+        if (error.code === "timeout")
+            throw error; // the client may be offline
+    }
+    return fromLeader(read, current);
+}

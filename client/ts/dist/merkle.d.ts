@@ -9,6 +9,8 @@ export declare class Tree {
 }
 /** Rebuilds a tree from its last leaf and that leaf's inclusion proof. Returns undefined if the proof has the wrong length. */
 export declare function treeOfLast(size: number, leaf: string, path: string[]): Tree | undefined;
+/** Returns the root that a tree had before its last leaf. That leaf's inclusion proof consists of the earlier tree's peaks. */
+export declare const rootBeforeLast: (path: string[]) => string;
 /**
  * Computes the root of a tree from consecutive leaves that start at the index `first`, and the inclusion proofs of the
  * first and last of them. Returns undefined if a proof has the wrong length.

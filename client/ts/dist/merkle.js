@@ -59,6 +59,8 @@ export function treeOfLast(size, leaf, path) {
         peak = node(left.shift(), peak);
     return new Tree(size, [...left.reverse(), peak]);
 }
+/** Returns the root that a tree had before its last leaf. That leaf's inclusion proof consists of the earlier tree's peaks. */
+export const rootBeforeLast = (path) => path.reduce((root, peak) => node(peak, root));
 /**
  * Computes the root of a tree from consecutive leaves that start at the index `first`, and the inclusion proofs of the
  * first and last of them. Returns undefined if a proof has the wrong length.

@@ -5,6 +5,7 @@ import type { HttpRequest } from "./http.js";
 import { isOtherCluster, newID, randomHex, serviceTime } from "./ids.js";
 import { Link, tokenWithin, type State } from "./link.js";
 import { Marks } from "./marks.js";
+import type { Tree } from "./merkle.js";
 import { conversationOf, isPrivate, type Message, type Outgoing, type Revision } from "./message.js";
 import { Nodes } from "./nodes.js";
 import type { CreateOptions, Events, HistoryOptions, Options } from "./options.js";
@@ -55,6 +56,7 @@ export class Client<S extends Sealer = Sealer> {
   private readonly subscriptions: Subscriptions;
   private readonly feeds = new Set<Feed>();
   private readonly histories = new Map<string, History>();
+  private readonly proven = new Map<string, Tree>();
   private readonly requests: Requests;
   private readonly outgoing: Outbox;
   private readonly marks: Marks;
@@ -286,7 +288,7 @@ export class Client<S extends Sealer = Sealer> {
     if (this.histories.has(conv)) throw new ChatError("exists", `${conv} is already being verified: close that History first`);
     const left = () => this.histories.delete(conv);
     const delivered = () => Math.max(0, ...this.subscriptions.of(conv).map(({ next }) => next - 1));
-    const history = new History(conv, this, this.storage, () => `history/${this.user}/${conv}`, changed, left, delivered);
+    const history = new History(conv, this, this.storage, () => `history/${this.user}/${conv}`, changed, left, delivered, this.proven);
     this.histories.set(conv, history);
     void history.start();
     return history;
@@ -561,6 +563,7 @@ export class Client<S extends Sealer = Sealer> {
   }
 
   private disconnected(): void {
+    this.proven.clear();
     this.requests.disconnected();
     this.presence.disconnected();
     this.outgoing.disconnected();

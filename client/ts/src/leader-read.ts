@@ -17,3 +17,17 @@ export async function fromLeader<T>(read: (level?: Level) => Promise<T>, current
   }
   return read();
 }
+
+/**
+ * Like {@link fromLeader}, but first asks the nearest replica, which usually saves a request between nodes. `current` must recognize every
+ * result that is too old.
+ */
+export async function fromReplica<T>(read: (level?: Level) => Promise<T>, current: (result: T) => boolean): Promise<T> {
+  try {
+    const result = await read("stale");
+    if (current(result)) return result;
+  } catch (error) {
+    if ((error as ChatError).code === "timeout") throw error; // the client may be offline
+  }
+  return fromLeader(read, current);
+}

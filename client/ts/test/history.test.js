@@ -59,3 +59,39 @@ test("a history is verified, and a forged one found out", async (t) => {
   await state(third, "broken");
   assert.notEqual(third.expected.root, third.found.root);
 });
+
+test("a history that the client has seen is proven with as few requests as possible, and another root is still found out", async (t) => {
+  const storage = new MemoryStorage();
+  const user = fresh("vera");
+  const writer = client(t, user);
+  const { conv } = await writer.create({ kind: "group", title: "Pots" });
+  const visit = async (chat, messages, wanted = "verified") => {
+    for (let i = 0; i < messages; i++) await writer.send({ conv, text: "tea" });
+    const { entries, head } = await chat.history(conv, { limit: 1 });
+    const { root } = await chat.info(conv);
+    while ((await chat.info(conv, { level: "stale" }).catch(() => ({}))).head !== head);
+    const spies = [t.mock.method(chat, "history"), t.mock.method(chat, "proof")];
+    const subscription = chat.subscribe(conv, { from: head + 1, entries() {} });
+    const history = chat.verify(conv);
+    history.take(entries);
+    await state(history, wanted);
+    if (wanted === "verified") assert.deepEqual(history.root, { size: head, root });
+    history.close();
+    subscription.close();
+    t.mock.restoreAll();
+    return spies.flatMap(({ mock }) => mock.calls.map((call) => call.arguments[1].level));
+  };
+  const chat = client(t, user, { storage });
+  assert.deepEqual(await visit(chat, 1), ["stale"]);
+  assert.deepEqual(await visit(chat, 0), []);
+  for (let i = 0; i < 7; i++) assert.deepEqual(await visit(chat, 1), ["stale"]);
+  assert.deepEqual(await visit(chat, 3), ["stale", "stale"]);
+  assert.deepEqual(await visit(client(t, user, { storage }), 0), ["leader"]);
+
+  const [key, known] = (await storage.list("history/"))[0];
+  const other = known.root.replace(/^./, (d) => (d === "0" ? "1" : "0"));
+  for (const [forged, messages] of [[{ root: other }, 0], [{ size: known.size + 1 }, 0], [{ root: other }, 1], [{ root: other }, 2]]) {
+    await storage.set(key, { ...known, ...forged });
+    await visit(chat, messages, "broken");
+  }
+});

@@ -27,11 +27,14 @@ function askOnce(client, conv) {
     }
     return requests.get(conv);
 }
+/** The latest answer for each conversation, with its time and the members that it applies to. */
+const answersOf = /* @__PURE__ */ perClient(() => new Map());
 /**
  * Reports whether a conversation has guests, first from the cache and then from the server. Returns a function that stops it. Start it again
  * when the members change. Nothing announces that a member has become a guest, so it also asks now and then while the user types in `draft`.
+ * `members` comes from `changesOf`, and allows reusing a recent answer. While it is null, the caller is loading the members and will start again.
  */
-export function watchGuests(client, conv, report, draft) {
+export function watchGuests(client, conv, report, draft, members) {
     const [cache, key] = [caches.get(client), `guests/${conv}`];
     let [askedAt, answered, stopped] = [0, false, false];
     let failures = 0;
@@ -41,6 +44,7 @@ export function watchGuests(client, conv, report, draft) {
             return;
         failures = 0;
         answered = true;
+        answersOf(client).set(conv, { present, askedAt, members });
         report(present);
         void (present ? cache?.set(key, true) : cache?.delete(key));
     });
@@ -54,8 +58,17 @@ export function watchGuests(client, conv, report, draft) {
                 timer = idleTimer(ask, Math.min(trustFor, retryAfter * 2 ** failures++)); // until then, the last answer stays
         });
     };
-    void cache?.get(key).then((present) => present && !answered && !stopped && report(true));
-    ask();
+    const last = answersOf(client).get(conv);
+    const isRecent = last && Date.now() - last.askedAt <= trustFor;
+    if (isRecent && members && last.members === members) {
+        askedAt = last.askedAt;
+        report(last.present);
+    }
+    else {
+        void cache?.get(key).then((present) => present && !answered && !stopped && report(true));
+        if (members !== null)
+            ask();
+    }
     const stops = [onConnected(client, ask), draft?.typed.listen(() => Date.now() - askedAt > trustFor && ask())];
     return () => {
         stopped = true;

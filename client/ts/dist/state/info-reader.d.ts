@@ -12,5 +12,7 @@ export declare class InfoReader {
     notice(entries: Entry[]): void;
     /** Repeats a read that a lost connection has prevented. */
     catchUp(): void;
+    /** Makes the next opening read again, because the history may have been replaced. */
+    forget(): void;
     stop(): void;
 }

@@ -1,5 +1,5 @@
-import { fromLeader } from "../leader-read.js";
-import { outdatesInfo } from "./membership.js";
+import { fromReplica } from "../leader-read.js";
+import { changesOf, outdatesInfo } from "./membership.js";
 import { newestOf } from "./paced.js";
 const pause = 300; // ms; many joins then cause one request
 const crowdPause = 3000; // ms at most; thousands of clients react to each entry of a crowded conversation
@@ -9,11 +9,15 @@ export class InfoReader {
     take;
     #due = 0; // the sequence number that the result must reflect
     #timer;
+    #changes = -1; // `changesOf` the latest result
     #read = newestOf((opening) => {
         const { client, id, log: { high } } = this.timeline;
         const read = (level) => client.info(id, { level });
-        return opening ? fromLeader(read, ({ head }) => head >= high) : read();
-    }, (info) => this.take(info));
+        return opening ? fromReplica(read, ({ head }) => head >= high) : read();
+    }, (info) => {
+        this.#changes = changesOf(info);
+        this.take(info);
+    });
     constructor(timeline, take) {
         this.timeline = timeline;
         this.take = take;
@@ -21,6 +25,10 @@ export class InfoReader {
     /** It never rejects. `opening` says that a new subscription delivers later changes. */
     async load(opening = false) {
         const { timeline } = this;
+        const { info, row, log } = timeline;
+        const unchanged = row.head >= log.high && changesOf(row) === this.#changes;
+        if (opening && info && unchanged)
+            return this.take(info);
         if (opening)
             this.#due = timeline.log.high;
         const again = ({ code }) => code === "timeout" && timeline.opened && timeline.client.state.phase === "online" && void this.load();
@@ -41,6 +49,10 @@ export class InfoReader {
     catchUp() {
         if ((this.timeline.info?.head ?? -1) < this.#due)
             void this.load();
+    }
+    /** Makes the next opening read again, because the history may have been replaced. */
+    forget() {
+        this.#changes = -1;
     }
     stop() {
         clearTimeout(this.#timer);

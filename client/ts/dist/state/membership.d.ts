@@ -6,6 +6,11 @@ interface Counted {
 }
 /** Returns the number of members, or 0 if it is not known. */
 export declare const sizeOf: ({ info, row }: Counted) => number;
+/** Returns the number of entries that are not messages. Only these can change the settings or members. */
+export declare const changesOf: ({ head, msg_no }: {
+    head: number;
+    msg_no: number;
+}) => number;
 /** Returns whether a conversation is known to have more members than `info` lists. */
 export declare const isCrowded: (conversation: Counted) => boolean;
 export declare const isJoinOrLeave: ({ type }: Entry) => boolean;

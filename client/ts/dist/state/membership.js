@@ -5,6 +5,8 @@ const closeEnough = 30; // entries; the next page must reach the message
 const firstStep = 200; // entries
 /** Returns the number of members, or 0 if it is not known. */
 export const sizeOf = ({ info, row }) => info && info.head >= (row?.head ?? 0) ? info.member_count : (row?.member_count ?? info?.member_count ?? 0);
+/** Returns the number of entries that are not messages. Only these can change the settings or members. */
+export const changesOf = ({ head, msg_no }) => head - msg_no;
 /** Returns whether a conversation is known to have more members than `info` lists. */
 export const isCrowded = (conversation) => sizeOf(conversation) > listedMax;
 export const isJoinOrLeave = ({ type }) => type === "member_added" || type === "member_removed";

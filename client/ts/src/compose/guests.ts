@@ -33,11 +33,15 @@ function askOnce(client: Client, conv: string): Promise<boolean> {
   return requests.get(conv)!;
 }
 
+/** The latest answer for each conversation, with its time and the members that it applies to. */
+const answersOf = /* @__PURE__ */ perClient(() => new Map<string, { present: boolean; askedAt: number; members?: number | null }>());
+
 /**
  * Reports whether a conversation has guests, first from the cache and then from the server. Returns a function that stops it. Start it again
  * when the members change. Nothing announces that a member has become a guest, so it also asks now and then while the user types in `draft`.
+ * `members` comes from `changesOf`, and allows reusing a recent answer. While it is null, the caller is loading the members and will start again.
  */
-export function watchGuests(client: Client, conv: string, report: (present: boolean) => void, draft?: Draft): () => void {
+export function watchGuests(client: Client, conv: string, report: (present: boolean) => void, draft?: Draft, members?: number | null): () => void {
   const [cache, key] = [caches.get(client), `guests/${conv}`];
   let [askedAt, answered, stopped] = [0, false, false];
   let failures = 0;
@@ -46,6 +50,7 @@ export function watchGuests(client: Client, conv: string, report: (present: bool
     if (stopped) return;
     failures = 0;
     answered = true;
+    answersOf(client).set(conv, { present, askedAt, members });
     report(present);
     void (present ? cache?.set(key, true) : cache?.delete(key));
   });
@@ -57,8 +62,15 @@ export function watchGuests(client: Client, conv: string, report: (present: bool
       if (retry && !stopped) timer = idleTimer(ask, Math.min(trustFor, retryAfter * 2 ** failures++)); // until then, the last answer stays
     });
   };
-  void cache?.get(key).then((present) => present && !answered && !stopped && report(true));
-  ask();
+  const last = answersOf(client).get(conv);
+  const isRecent = last && Date.now() - last.askedAt <= trustFor;
+  if (isRecent && members && last.members === members) {
+    askedAt = last.askedAt;
+    report(last.present);
+  } else {
+    void cache?.get(key).then((present) => present && !answered && !stopped && report(true));
+    if (members !== null) ask();
+  }
   const stops = [onConnected(client, ask), draft?.typed.listen(() => Date.now() - askedAt > trustFor && ask())];
   return () => {
     stopped = true;

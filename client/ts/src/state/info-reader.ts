@@ -1,9 +1,9 @@
 import type { ChatError } from "../errors.js";
-import { fromLeader } from "../leader-read.js";
+import { fromReplica } from "../leader-read.js";
 import type { Entry, Info, Level } from "../protocol.js";
 import type { Timer } from "../retry.js";
 import type { LiveTimeline } from "./live-timeline.js";
-import { outdatesInfo } from "./membership.js";
+import { changesOf, outdatesInfo } from "./membership.js";
 import { newestOf } from "./paced.js";
 
 const pause = 300; // ms; many joins then cause one request
@@ -13,12 +13,16 @@ const crowdPause = 3000; // ms at most; thousands of clients react to each entry
 export class InfoReader {
   #due = 0; // the sequence number that the result must reflect
   #timer: Timer;
+  #changes = -1; // `changesOf` the latest result
 
   readonly #read = newestOf((opening: boolean) => {
     const { client, id, log: { high } } = this.timeline;
     const read = (level?: Level) => client.info(id, { level });
-    return opening ? fromLeader(read, ({ head }) => head >= high) : read();
-  }, (info) => this.take(info));
+    return opening ? fromReplica(read, ({ head }) => head >= high) : read();
+  }, (info) => {
+    this.#changes = changesOf(info);
+    this.take(info);
+  });
 
   constructor(
     private readonly timeline: LiveTimeline,
@@ -28,6 +32,9 @@ export class InfoReader {
   /** It never rejects. `opening` says that a new subscription delivers later changes. */
   async load(opening = false): Promise<void> {
     const { timeline } = this;
+    const { info, row, log } = timeline;
+    const unchanged = row.head >= log.high && changesOf(row) === this.#changes;
+    if (opening && info && unchanged) return this.take(info);
     if (opening) this.#due = timeline.log.high;
     const again = ({ code }: ChatError) => code === "timeout" && timeline.opened && timeline.client.state.phase === "online" && void this.load();
     await this.#read(opening).catch(again);
@@ -47,6 +54,11 @@ export class InfoReader {
   /** Repeats a read that a lost connection has prevented. */
   catchUp(): void {
     if ((this.timeline.info?.head ?? -1) < this.#due) void this.load();
+  }
+
+  /** Makes the next opening read again, because the history may have been replaced. */
+  forget(): void {
+    this.#changes = -1;
   }
 
   stop(): void {

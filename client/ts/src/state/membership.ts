@@ -16,6 +16,9 @@ interface Counted {
 export const sizeOf = ({ info, row }: Counted): number =>
   info && info.head >= (row?.head ?? 0) ? info.member_count : (row?.member_count ?? info?.member_count ?? 0);
 
+/** Returns the number of entries that are not messages. Only these can change the settings or members. */
+export const changesOf = ({ head, msg_no }: { head: number; msg_no: number }): number => head - msg_no;
+
 /** Returns whether a conversation is known to have more members than `info` lists. */
 export const isCrowded = (conversation: Counted): boolean => sizeOf(conversation) > listedMax;
 

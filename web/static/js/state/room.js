@@ -175,7 +175,6 @@ export class Room extends LiveTimeline {
     this.#early = undefined;
     await super.open();
     if (!this.opened) return;
-    if (this.cached) this.#verify(); // while the newest page is being read
     if (this.start) await this.log.show(this.start.seq, this.#early).catch(() => {});
   }
 
@@ -240,16 +239,15 @@ export class Room extends LiveTimeline {
 
   subscribe() {
     super.subscribe();
-    this.#verify();
+    if (!this.opened || this.sampling || this.history) return;
+    this.history = this.client.verify(this.id, () => this.changed());
+    const last = this.log.find(this.log.high);
+    if (last?.salt) this.history.take([last]);
   }
 
   unsubscribe() {
     super.unsubscribe();
     this.history?.close();
     this.history = null;
-  }
-
-  #verify() {
-    if (this.opened && !this.sampling) this.history ??= this.client.verify(this.id, () => this.changed());
   }
 }
