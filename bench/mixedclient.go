@@ -91,6 +91,9 @@ func (u *mixedUser) followList(ctx context.Context, c *client.Client, listed fun
 		for _, page := range feed.Pages {
 			if r := u.room(page.Conv); r != nil {
 				u.receiveLatest(ctx, c, r, page.Entries)
+				u.mu.Lock()
+				r.shown = r.have
+				u.mu.Unlock()
 			}
 		}
 		listed()
@@ -133,20 +136,20 @@ func (u *mixedUser) history(ctx context.Context, c *client.Client, q client.Quer
 	return page.Entries
 }
 
-// enter subscribes to the open conversation, reads its settings, verifies its history, and marks it as read. Like the web client, it reads
-// a page first only if the list has not provided one.
+// enter subscribes to the open conversation, verifies its history, and marks it as read. Like the web client, it reads a page only if the
+// timeline has missed entries, and the settings once per connection, because the workload never changes them.
 func (u *mixedUser) enter(ctx context.Context) {
 	c, r := u.conn, u.open
 	u.mu.Lock()
-	loaded := r.have > 0
+	known, shown := max(r.head, r.have), r.shown
 	u.mu.Unlock()
-	if !loaded {
-		u.receiveLatest(ctx, c, r, u.history(ctx, c, client.Query{Conv: r.id, Limit: openEntries, Level: wire.Leader}))
+	if shown == 0 || shown < known {
+		u.receiveLatest(ctx, c, r, u.readNewest(ctx, c, r, known))
 	}
 	u.receive(r, nil)
 	u.mu.Lock()
 	r.unsubscribe()
-	sub := u.subscribe(ctx, c, r)
+	sub, size := u.subscribe(ctx, c, r), r.have
 	u.mu.Unlock()
 	ctx, cancel := context.WithCancel(ctx)
 	var tasks sync.WaitGroup
@@ -156,12 +159,20 @@ func (u *mixedUser) enter(ctx context.Context) {
 		u.mu.Lock()
 		defer u.mu.Unlock()
 		r.unsubscribe()
+		r.shown, r.verified = r.have, r.have
 	}
 	var loading sync.WaitGroup
 	defer loading.Wait()
-	loading.Go(func() { u.verify(ctx, c, r) })
-	_, err := c.InfoAt(ctx, r.id, wire.Leader)
-	if u.p.check(ctx, err) && !r.direct {
+	returning := r.openedOn == c
+	r.openedOn = c
+	loading.Go(func() { u.verify(ctx, c, r, size, returning) })
+	if !returning {
+		if info, err := c.InfoAt(ctx, r.id, wire.Stale); err != nil || info.Head < size {
+			_, err = c.InfoAt(ctx, r.id, wire.Leader)
+			u.p.check(ctx, err)
+		}
+	}
+	if !r.direct {
 		tasks.Go(func() { u.watchPresence(ctx, c, r.id, r.others(u)) })
 	}
 	if sub != nil {
@@ -213,24 +224,56 @@ func (u *mixedUser) updateList(ctx context.Context, c *client.Client) {
 	}
 }
 
-// verify requests what the web client needs to check that a conversation's history extends the one that it saw last time.
-func (u *mixedUser) verify(ctx context.Context, c *client.Client, r *room) {
-	page, err := c.History(ctx, client.Query{Conv: r.id, Limit: 1, Level: wire.Leader})
-	if !u.p.check(ctx, err) {
+// readNewest reads the latest entries from the nearest replica if that has reached the known position, and otherwise from the leader.
+func (u *mixedUser) readNewest(ctx context.Context, c *client.Client, r *room, known chat.Seq) []chat.Entry {
+	q := client.Query{Conv: r.id, Limit: openEntries, Level: wire.Stale, Timeline: true}
+	if known > 0 {
+		if page, err := c.History(ctx, q); err == nil && page.Head >= known {
+			u.p.actions[actHistory].Add(1)
+			return page.Entries
+		}
+	}
+	q.Level = wire.Leader
+	return u.history(ctx, c, q)
+}
+
+// verify requests what the web client needs to check that the first size entries extend the history that it saw last time. If the
+// conversation has been open on this connection, returning is true.
+func (u *mixedUser) verify(ctx context.Context, c *client.Client, r *room, size chat.Seq, returning bool) {
+	known, level := r.verified, wire.Stale
+	if returning && known == size {
 		return
 	}
-	prove := func(req wire.ProofRequest) {
-		req.Conv, req.Size, req.Level = r.id, page.Head, wire.Leader
-		_, err := c.Proof(ctx, req)
-		u.p.check(ctx, err)
+	if known > 0 && !returning {
+		level = wire.Leader
 	}
-	var growth sync.WaitGroup
-	if known := r.verified; known > 0 && known <= page.Head {
-		growth.Go(func() { prove(wire.ProofRequest{FromSize: known}) })
+	tree, from := wire.ProofRequest{Size: size, Level: level}, known
+	tree.Conv = r.id
+	if size <= known+1 {
+		from = 0 // the inclusion proof contains the earlier tree
 	}
-	prove(wire.ProofRequest{Seq: page.Head})
-	growth.Wait()
-	r.verified = page.Head
+	if prove(ctx, c, tree, from) == nil {
+		return
+	}
+	page, err := c.History(ctx, client.Query{Conv: r.id, Limit: 1, Level: wire.Leader})
+	if u.p.check(ctx, err) {
+		tree.Size, tree.Level = page.Head, wire.Leader
+		u.p.check(ctx, prove(ctx, c, tree, known))
+	}
+}
+
+// prove requests the inclusion proof of the last entry of a tree and, if from is not 0, the consistency proof from that size.
+func prove(ctx context.Context, c *client.Client, tree wire.ProofRequest, from chat.Seq) error {
+	last, growth := tree, tree
+	last.Seq, growth.FromSize = tree.Size, from
+	var growing sync.WaitGroup
+	var growthErr error
+	if from > 0 {
+		growing.Go(func() { _, growthErr = c.Proof(ctx, growth) })
+	}
+	_, err := c.Proof(ctx, last)
+	growing.Wait()
+	return cmp.Or(err, growthErr)
 }
 
 func (u *mixedUser) watchPresence(ctx context.Context, c *client.Client, conv chat.ConvID, users []chat.UserID) {
