@@ -94,14 +94,14 @@ test("a user has several reactions", async (t) => {
   await followReactionVectors(ann, bob, conv);
 });
 
-/** Returns the reads that a client makes, and lets `answer` replace the responses to those from the leader. */
+/** Returns the reads that a client makes, and lets `answer` replace the responses to those that are not linearizable. */
 function spyOnReads(chat, answer = (_, response) => response) {
   const reads = [];
   const request = chat.request.bind(chat);
   chat.request = async (frame) => {
     if (["history", "info", "proof"].includes(frame.type)) reads.push(`${frame.type} ${frame.level ?? "linearizable"}`);
     const response = await request(frame);
-    return frame.level === "leader" ? answer(frame, response) : response;
+    return frame.level ? answer(frame, response) : response;
   };
   return reads;
 }
@@ -115,7 +115,9 @@ test("opening and verifying a conversation needs no linearizable read except the
   await new Promise((resolve) => {
     const history = bob.verify(conv, () => history.state === "verified" && resolve(history.close()));
   });
-  assert.deepEqual(reads, ["history leader", "info leader", "history leader", "proof leader"]);
+  // A replica that is behind refers the client to the leader.
+  assert.deepEqual(reads.filter((read) => read.endsWith("linearizable")), []);
+  assert.ok(reads.includes("info stale") && reads.includes("proof stale"), reads.join());
 });
 
 const outdatedLeaders = {
