@@ -20,6 +20,7 @@ const (
 	listEntries    = 20 // entries read when the list shows a new message
 	openEntries    = 60 // entries read when a conversation is opened or scrolled
 	markPause      = time.Second
+	guestsFor      = 30 * time.Second // how long the number of guests is trusted
 	pingAfter      = 10 * time.Second
 )
 
@@ -173,6 +174,7 @@ func (u *mixedUser) enter(ctx context.Context) {
 		}
 	}
 	if !r.direct {
+		loading.Go(func() { u.countGuests(ctx, c, r) })
 		tasks.Go(func() { u.watchPresence(ctx, c, r.id, r.others(u)) })
 	}
 	if sub != nil {
@@ -274,6 +276,16 @@ func prove(ctx context.Context, c *client.Client, tree wire.ProofRequest, from c
 	_, err := c.Proof(ctx, last)
 	growing.Wait()
 	return cmp.Or(err, growthErr)
+}
+
+// countGuests asks whether a conversation has guests, unless the last answer is recent.
+func (u *mixedUser) countGuests(ctx context.Context, c *client.Client, r *room) {
+	if time.Since(r.guestsAt) <= guestsFor {
+		return
+	}
+	r.guestsAt = time.Now()
+	_, err := c.FindMembers(ctx, client.MemberQuery{Conv: r.id, Limit: 1})
+	u.p.check(ctx, err)
 }
 
 func (u *mixedUser) watchPresence(ctx context.Context, c *client.Client, conv chat.ConvID, users []chat.UserID) {
