@@ -2,6 +2,8 @@ package conv_test
 
 import (
 	"fmt"
+	"math"
+	"math/rand/v2"
 	"slices"
 	"testing"
 
@@ -120,6 +122,120 @@ func TestThreadListReadsOnlyTheUsersThreads(t *testing.T) {
 	if own, other := cost("ann"), cost("cy"); own > 4*threads || other > before+2*threads/64+1 { // the unread count reads a row per 64 messages
 		t.Errorf("the follower reads %d rows, and another member %d instead of %d", own, other, before)
 	}
+}
+
+// A page costs the same however many threads precede or follow it, whether they are unread or not.
+func TestThreadPageCostsTheSameInALongList(t *testing.T) {
+	s := newScene(t, fsm.Level5)
+	costs := func(user chat.UserID, threads int) (first, later int) {
+		all, _, err := reads.ReadFollowed(s.log.Store, group, user, reads.ThreadPlace{}, threads)
+		s.equal("the threads, and the error", []any{len(all), err}, []any{threads, nil})
+		cost := func(after reads.ThreadPlace, want []reads.Followed) int {
+			r := &counting{Reader: s.log.Store}
+			page, _, err := reads.ReadFollowed(listed{r, s}, group, user, after, len(want))
+			s.equal("the page, and the error", []any{page, err}, []any{want, nil})
+			return r.rows
+		}
+		return cost(reads.ThreadPlace{}, all[:20]), cost(all[threads/2-1].Place(), all[threads/2:][:20])
+	}
+	grow := func(threads int) {
+		for range threads {
+			s.answer("bob", s.say("ann", 0))
+		}
+	}
+	grow(100)
+	unread, unreadLater := costs("ann", 100)
+	read, readLater := costs("bob", 100)
+	grow(700)
+	for user, want := range map[chat.UserID][2]int{"ann": {unread, unreadLater}, "bob": {read, readLater}} {
+		const bisection = 3 // the further steps to find the cursor among eight times the entries
+		if first, later := costs(user, 800); first > want[0] || later > want[1]+bisection {
+			t.Errorf("the pages of %s read %d and %d rows, but %d among 100 threads", user, first, later, want)
+		}
+	}
+}
+
+// listed is a reader whose conversation lists cost nothing, like cached ones.
+type listed struct {
+	fsm.Reader
+	s *scene
+}
+
+func (l listed) List(group uint32, user chat.UserID) (*reads.List, error) {
+	return reads.ReadList(l.s.log.Store, group, user)
+}
+
+// Random messages, replies to old threads and to replies, deletions and reads in three conversations. Pages of any size have the order that
+// the follower rows and the notes of all messages give.
+func TestThreadPagesMatchAllThreadsSorted(t *testing.T) {
+	s, random := newScene(t, fsm.Level9), rand.New(rand.NewPCG(1, 2))
+	convs, users := []chat.ConvID{"g", "h", "i"}, []chat.UserID{"ann", "bob", "cy"}
+	for _, s.in = range convs[1:] {
+		s.ok(fsmtest.Group(s.in, "ann", s.id()))
+		s.role(chat.Writer, "bob", "cy")
+	}
+	sent := map[chat.ConvID][]chat.Seq{}
+	for range 1500 {
+		s.in = convs[random.IntN(3)*random.IntN(2)]
+		user, own := users[random.IntN(3)], sent[s.in]
+		if len(own) == 0 || random.IntN(3) == 0 {
+			sent[s.in] = append(own, s.say(user, 0))
+			continue
+		}
+		switch i := random.IntN(len(own)); random.IntN(8) {
+		case 0:
+			s.ok(s.act("ann", chat.Redact, own[i], ""))
+			sent[s.in] = slices.Delete(own, i, i+1)
+		case 1, 2:
+			s.ok(conv.MarkThread{Conv: s.in, User: user, Target: own[i], Read: rows.End})
+		case 3, 4:
+			sent[s.in] = append(own, s.say(user, own[i]))
+		default:
+			sent[s.in] = append(own, s.answer(user, own[i]))
+		}
+	}
+	for _, user := range users {
+		for _, limit := range []int{1, 7, 1000} {
+			var got []reads.ThreadPlace
+			for after, more := (reads.ThreadPlace{}), true; more; {
+				page, partial, err := reads.ReadFollowed(s.log.Store, group, user, after, limit)
+				s.equal("partial, and the error", []any{partial, err}, []any{false, nil})
+				for _, f := range page {
+					after = f.Place()
+					got = append(got, after)
+				}
+				more = len(page) == limit
+			}
+			s.equal("the pages are sorted", slices.IsSortedFunc(got, reads.ThreadPlace.Compare), true)
+			for _, s.in = range convs {
+				var threads []chat.Seq
+				for _, place := range got {
+					if place.Conv == s.in {
+						threads = append(threads, place.Thread)
+					}
+				}
+				s.equal(fmt.Sprint("the threads of ", user, " in ", s.in), slices.Sorted(slices.Values(threads)), s.answeredAndFollowed(user))
+			}
+		}
+	}
+}
+
+// answeredAndFollowed returns the threads with replies for which a user has a follower row.
+func (s *scene) answeredAndFollowed(user chat.UserID) (threads []chat.Seq) {
+	p := rows.PrefixOf(group, s.in)
+	keys, err := rows.Keys(s.log.Store, p.Key(nil, rows.KindFollower), p.Key(nil, rows.KindFollower+1), math.MaxInt)
+	s.equal("the error", err, nil)
+	for _, key := range keys {
+		if thread, follower, _ := rows.FollowerOf(key); follower == user {
+			note, err := rows.ReadNote(s.log.Store, &p, thread)
+			s.equal("the error", err, nil)
+			if note.Replies > 0 {
+				threads = append(threads, thread)
+			}
+		}
+	}
+	slices.Sort(threads)
+	return threads
 }
 
 // checkFollowed compares a user's list with the model's unread replies, on which the conversation list is based too.

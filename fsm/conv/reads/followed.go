@@ -2,15 +2,11 @@ package reads
 
 import (
 	"cmp"
-	"slices"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
-
-// followedMax limits the threads that one list sorts in a Raft group. It prefers the latest threads of the most active conversations.
-const followedMax = 50_000
 
 // ThreadPlace is a position in a list of followed threads.
 type ThreadPlace struct {
@@ -40,98 +36,69 @@ type Followed struct {
 // Place returns the thread's position in the list.
 func (f *Followed) Place() ThreadPlace { return ThreadPlace{f.Unread, f.RepliedMS, f.Conv, f.Thread} }
 
-// threadCandidate is a position that a thread may have. Only its messages tell whether it is visible and unread, and those are read only
-// for one page. A thread with a [rows.Behind] row is therefore a candidate twice.
-type threadCandidate struct {
-	ThreadPlace
-	replies  uint64
-	progress rows.Progress
-}
-
 // ReadFollowed returns the threads that a user follows in a Raft group, starting after a position, which is zero for the first page.
 // If `partial` is true, threads may be missing.
 func ReadFollowed(r fsm.Reader, group uint32, user chat.UserID, after ThreadPlace, limit int) (list []Followed, partial bool, err error) {
-	candidates, partial, err := threadCandidates(r, group, user)
-	if err != nil {
-		return nil, false, err
-	}
-	candidates = slices.DeleteFunc(candidates, func(c threadCandidate) bool { return after.Conv != "" && c.Compare(after) <= 0 })
-	slices.SortFunc(candidates, func(a, b threadCandidate) int { return a.Compare(b.ThreadPlace) })
-	opened := map[chat.ConvID]*Texts{}
-	for i := 0; i < len(candidates) && len(list) < limit; i++ {
-		c := &candidates[i]
-		if opened[c.Conv] == nil {
-			if opened[c.Conv], err = OpenTexts(r, group, c.Conv, user); err != nil {
-				return nil, false, err
-			}
-		}
-		thread, err := opened[c.Conv].followed(user, c)
-		if err != nil {
-			return nil, false, err
-		}
-		if thread != nil {
-			list = append(list, Followed{*thread, c.TimeMS})
-		}
-	}
-	return list, partial, nil
-}
-
-// threadCandidates returns the possible positions of the threads with replies in the user's current conversations.
-func threadCandidates(r fsm.Reader, group uint32, user chat.UserID) (all []threadCandidate, partial bool, err error) {
 	l, err := ListOf(r, group, user)
 	if err != nil {
 		return nil, false, err
 	}
-	room := followedMax
-	for _, c := range l.Items() {
-		if c.Role == chat.NoRole || c.Flags&rows.Hidden != 0 {
+	convs, opened := l.Items(), map[chat.ConvID]*Texts{}
+	for _, unread := range [...]bool{true, false} {
+		isPast := unread && after.Conv != "" && !after.Unread
+		if isPast {
 			continue
 		}
-		p := rows.PrefixAt(group, c.At[:])
-		threads, complete, err := indexedThreads(r, p, user, room)
-		if err != nil {
-			return nil, false, err
+		order := threadOrder{r: r, group: group, user: user, unread: unread, convs: convs, room: followedMax}
+		if after.Unread == unread {
+			order.after = after
 		}
-		for _, b := range threads {
-			note, err := rows.ReadNote(r, p, b.Thread)
+		for len(list) < limit {
+			c, err := order.next()
 			if err != nil {
 				return nil, false, err
 			}
-			for _, unread := range [...]bool{false, true} {
-				if note.Replies > 0 && (!unread || b.First != 0) {
-					all = append(all, threadCandidate{ThreadPlace{unread, note.RepliedMS, c.Conv, b.Thread}, note.Replies, c.Progress()})
+			if c == nil {
+				break
+			}
+			if opened[c.Conv] == nil {
+				if opened[c.Conv], err = OpenTexts(r, group, c.Conv, user); err != nil {
+					return nil, false, err
 				}
 			}
+			thread, err := opened[c.Conv].followed(user, c)
+			if err != nil {
+				return nil, false, err
+			}
+			if thread != nil {
+				list = append(list, Followed{*thread, c.TimeMS})
+			}
 		}
-		if room -= len(threads); room <= 0 {
-			return all, true, nil
-		}
-		partial = partial || !complete
+		partial = partial || order.room <= 0
 	}
-	return all, partial, nil
+	if !partial {
+		partial, err = lacksFollowedIndex(r, group, convs)
+	}
+	return list, partial, err
 }
 
-// indexedThreads returns about `most` threads of a conversation that a user may follow. First is 0 in those without a [rows.Behind] row.
-// The others are found even before the index is complete.
-func indexedThreads(r fsm.Reader, p *rows.Prefix, user chat.UserID, most int) (threads []rows.Behind, complete bool, err error) {
-	if complete, err = rows.Get(r, p.Numbered(rows.KindAuthor), nil); err != nil {
-		return nil, false, err
+// lacksFollowedIndex reports whether the [rows.KindFollowed] rows of any of the conversations are incomplete.
+func lacksFollowedIndex(r fsm.Reader, group uint32, convs []*Listed) (bool, error) {
+	if backfill, err := rows.ReadAuthorBackfill(r, group); err != nil || backfill.Done {
+		return false, err
 	}
-	if threads, err = rows.ReadBehind(r, p, user, most); err != nil {
-		return nil, false, err
-	}
-	behind := make(map[chat.Seq]bool, len(threads))
-	for _, b := range threads {
-		behind[b.Thread] = true
-	}
-	err = r.Scan(rows.FollowedKey(p, 0, user), rows.FollowedKey(p, rows.End, user), true, func(key, _ []byte) (bool, error) {
-		if thread := rows.LastSeq(key); !behind[thread] {
-			threads = append(threads, rows.Behind{Thread: thread})
+	for _, c := range convs {
+		if !c.listsThreads() {
+			continue
 		}
-		return len(threads) < most, nil
-	})
-	return threads, complete, err
+		if complete, err := rows.Get(r, rows.PrefixAt(group, c.At[:]).Numbered(rows.KindAuthor), nil); !complete {
+			return true, err
+		}
+	}
+	return false, nil
 }
+
+func (c *Listed) listsThreads() bool { return c.Role != chat.NoRole && c.Flags&rows.Hidden == 0 }
 
 // followed returns the thread at a candidate position, or nil if it does not belong there.
 func (t *Texts) followed(user chat.UserID, c *threadCandidate) (*chat.FollowedThread, error) {
@@ -139,7 +106,7 @@ func (t *Texts) followed(user chat.UserID, c *threadCandidate) (*chat.FollowedTh
 	follows, first, err := in.follows(user, c.Thread)
 	var unread rows.UnreadReplies
 	if err == nil && first != 0 {
-		unread, err = (&rows.Behind{Thread: c.Thread, First: first}).Unread(in.r, &in.prefix, user, c.progress)
+		unread, err = (&rows.Behind{Thread: c.Thread, First: first}).Unread(in.r, &in.prefix, user, c.of.Progress())
 	}
 	if err != nil || !follows || c.Unread != in.see.Sees(unread.Newest.Seq) {
 		return nil, err

@@ -142,12 +142,17 @@ func (t *Texts) FirstFrom(timeMS int64) (chat.Seq, error) {
 	if err != nil || head.TimeMS < timeMS {
 		return head.Seq + 1, err
 	}
-	i := sort.Search(int(head.Seq), func(i int) bool {
+	return firstFrom(t.in.r, &t.in.prefix, head.Seq, timeMS)
+}
+
+// firstFrom is [Texts.FirstFrom] for the entries up to `last`.
+func firstFrom(r fsm.Reader, p *rows.Prefix, last chat.Seq, timeMS int64) (_ chat.Seq, err error) {
+	i := sort.Search(int(last), func(i int) bool {
 		if err != nil {
 			return true
 		}
 		var e rows.Stored
-		e, err = rows.ReadEntry(t.in.r, &t.in.prefix, chat.Seq(i+1))
+		e, err = rows.ReadEntry(r, p, chat.Seq(i+1))
 		return e.TimeMS >= timeMS
 	})
 	return chat.Seq(i + 1), err
