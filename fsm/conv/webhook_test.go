@@ -2,6 +2,7 @@ package conv_test
 
 import (
 	"encoding/hex"
+	"fmt"
 	"strings"
 	"testing"
 
@@ -41,6 +42,29 @@ func (s *scene) createWebhook(by chat.UserID, n byte) conv.CreateWebhook {
 
 func (s *scene) postWebhook(n byte) conv.PostWebhook {
 	return conv.PostWebhook{Conv: s.in, Hash: chat.Hash{n}, ClientID: s.id(), Text: "passed"}
+}
+
+// An admin's webhooks are found without reading a row of the conversations that have none.
+func TestWebhookDutiesReadOnlyWebhooks(t *testing.T) {
+	s := newScene(t, fsm.Level10)
+	q := reads.DutiesQuery{User: "abe", OnlyWebhooks: true}
+	s.ok(s.createWebhook("abe", 1))
+	for i := range 600 {
+		s.ok(fsmtest.Group(chat.ConvID(fmt.Sprint("other", i)), "abe", s.id()))
+	}
+	r := &counting{Reader: s.log.Store}
+	b, err := q.Request()
+	s.equal("the error of the request", err, nil)
+	b, err = reads.Answer(nil, listed{r, s}, group, b)
+	s.equal("the error of the read", err, nil)
+	page, err := q.Decode(b)
+	s.equal("the duties, and the error", []any{page, err}, []any{reads.Duties{List: []reads.Duty{{Conv: s.in, Invites: true}}}, nil})
+	if r.rows > 3 {
+		t.Errorf("the query reads %d rows", r.rows)
+	}
+	s.role(chat.Writer, "abe")
+	s.role(chat.Admin, "abe")
+	s.equal("the duties after a time as a writer", len(askScene(s, q).List), 0)
 }
 
 func TestIncomingWebhook(t *testing.T) {

@@ -26,11 +26,16 @@ const (
 type DutiesQuery struct {
 	User  chat.UserID
 	After chat.ConvID // [Duties.Next] from the previous page
+
+	OnlyWebhooks bool // only the conversations in which the user has an incoming webhook, without [Duty.Owns]; feature level 10
 }
 
 func (q *DutiesQuery) walk(c *flat.Codec) {
 	flat.Str8(c, &q.User)
 	flat.Str8(c, &q.After)
+	if c.More(q.OnlyWebhooks) {
+		c.Flags(&q.OnlyWebhooks)
+	}
 }
 
 // Duty is one conversation in the response to a [DutiesQuery].
@@ -67,6 +72,10 @@ func answerDuties(dst []byte, r fsm.Reader, group uint32, req []byte) ([]byte, e
 	if !flat.Decode(req, q.walk) {
 		return dst, fsm.ErrRead()
 	}
+	if q.OnlyWebhooks {
+		page, err := webhookDuties(r, group, &q)
+		return flat.Encode(dst, page.walk), err
+	}
 	var page Duties
 	var joined []Duty
 	err := eachMark(r, group, q.User, func(conv []byte, mark rows.Mark) {
@@ -90,10 +99,7 @@ func answerDuties(dst []byte, r fsm.Reader, group uint32, req []byte) ([]byte, e
 			})
 		}
 		if err == nil && !d.Invites {
-			err = rows.Each(r, &p, rows.KindWebhook, func(_ []byte, w rows.Webhook) bool {
-				d.Invites = w.By == q.User && !w.ByApp && !w.Revoked()
-				return !d.Invites
-			})
+			d.Invites, err = hasWebhook(r, &p, q.User)
 		}
 		if err != nil {
 			return dst, err
@@ -103,6 +109,38 @@ func answerDuties(dst []byte, r fsm.Reader, group uint32, req []byte) ([]byte, e
 		}
 	}
 	return flat.Encode(dst, page.walk), nil
+}
+
+// webhookDuties looks only where the user is an admin, because a webhook stops when its creator loses that role.
+func webhookDuties(r fsm.Reader, group uint32, q *DutiesQuery) (page Duties, err error) {
+	l, err := ListOf(r, group, q.User)
+	if err != nil {
+		return page, err
+	}
+	for _, c := range l.items {
+		if c.Conv <= q.After || c.Role < chat.Admin || c.card.Kind == chat.Direct {
+			continue
+		}
+		if has, err := hasWebhook(r, rows.PrefixAt(group, c.At[:]), q.User); err != nil {
+			return page, err
+		} else if has {
+			page.List = append(page.List, Duty{Conv: c.Conv, Invites: true})
+		}
+	}
+	slices.SortFunc(page.List, func(a, b Duty) int { return cmp.Compare(a.Conv, b.Conv) })
+	if len(page.List) > dutiesPageMax {
+		page.List, page.Next = page.List[:dutiesPageMax], page.List[dutiesPageMax-1].Conv
+	}
+	return page, nil
+}
+
+// hasWebhook reports whether a conversation has a working incoming webhook that depends on a user's access.
+func hasWebhook(r fsm.Reader, p *rows.Prefix, user chat.UserID) (has bool, err error) {
+	err = rows.Each(r, p, rows.KindWebhook, func(_ []byte, w rows.Webhook) bool {
+		has = w.By == user && !w.ByApp && !w.Revoked()
+		return !has
+	})
+	return has, err
 }
 
 // RankingQuery asks for the first [RankingMax] members of a conversation in the order of succession: by descending role, and then by how
