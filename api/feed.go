@@ -47,8 +47,8 @@ func (c *call) fetchFeed(req *wire.FeedRequest) (*wire.Reply, error) {
 
 // feedFilter reads the filter of a conversation list. It returns nil if there is no condition.
 func (q *query) feedFilter() *wire.FeedFilter {
-	f := &wire.FeedFilter{Unread: q.flag("unread")}
-	if !f.Unread && !q.Has("kind") && !q.Has("data") && !q.Has("convs") {
+	f := &wire.FeedFilter{Unread: q.flag("unread"), Name: q.Get("name"), ChannelArchived: q.flag("channel_archived")}
+	if !f.Unread && !f.Searches() && !slices.ContainsFunc([]string{"kind", "data", "convs"}, q.Has) {
 		return nil
 	}
 	for kind := chat.Direct; kind <= chat.Channel; kind++ {

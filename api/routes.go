@@ -123,7 +123,7 @@ func (s *Server) listRoutes() {
 	s.route("POST", "/v1/keys", authz.Frame(wire.Keys), s.keys)
 	s.route(getHead, "/v1/channels", authz.Read(authz.Denied), s.findChannels, "q", "limit", "page", "archived")
 	s.route(getHead, "/v1/feed", authz.Frame(wire.FeedType), s.feed, "token", "before", "limit", "first", "entries", "wait", "sealed", "last",
-		"unread", "kind", "data", "convs")
+		"unread", "kind", "data", "convs", "name", "channel_archived")
 	s.route("PATCH", "/v1/feed/:conv", authz.Frame(wire.Set), s.changeRow)
 	s.route("POST", "/v1/marks", authz.Frame(wire.MarkType), s.marks)
 	s.route(getHead, "/v1/search", authz.Frame(wire.Search), s.search,

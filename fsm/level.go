@@ -62,7 +62,7 @@ func (l Level) Brings() string {
 	}
 	return "replies that are unread for everyone in a ticket or a small group conversation without a title; " +
 		"sealed secrets of authenticator apps and webhooks; pausing the webhooks and push subscriptions of a leaked auth secret; " +
-		"expiry of push subscriptions without a session"
+		"expiry of push subscriptions without a session; filtering conversation lists by name or for archived channels"
 }
 
 // Require returns an error with the code [chat.Invalid] if l is below the level that a feature needs. The feature is a singular noun

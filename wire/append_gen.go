@@ -1065,6 +1065,14 @@ func appendFeedFilter(dst []byte, v *FeedFilter) []byte {
 		}
 		dst = closeList(dst)
 	}
+	if v.Name != "" {
+		dst = append(dst, `,"name":`...)
+		dst = AppendString(dst, string(v.Name))
+	}
+	if v.ChannelArchived {
+		dst = append(dst, `,"channel_archived":`...)
+		dst = strconv.AppendBool(dst, v.ChannelArchived)
+	}
 	return dst
 }
 

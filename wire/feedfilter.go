@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/chatnode/chatnode/chat"
 )
@@ -25,6 +26,8 @@ func (f *FeedFilter) Check() error {
 		require(f.Kind <= chat.Channel, "kind must be direct, group or channel"),
 		require(f.Convs == nil || len(f.Convs) > 0 && len(f.Convs) <= FeedConvsMax && !badID,
 			fmt.Sprintf("convs must list 1 to %d valid conversation IDs", FeedConvsMax)),
+		require(utf8.ValidString(f.Name) && utf8.RuneCountInString(f.Name) <= chat.TitleRunesMax,
+			fmt.Sprintf("name must be a text of at most %d characters", chat.TitleRunesMax)),
 	)
 }
 
@@ -111,6 +114,9 @@ func isComposite(value any) bool {
 	return false
 }
 
+// Searches reports whether the filter has a condition that requires the server feature "list_search".
+func (f *FeedFilter) Searches() bool { return f.Name != "" || f.ChannelArchived }
+
 // Query returns the filter as the query parameters of GET /v1/feed.
 func (f *FeedFilter) Query() map[string][]string {
 	q := make(map[string][]string)
@@ -129,6 +135,12 @@ func (f *FeedFilter) Query() map[string][]string {
 			ids[i] = string(id)
 		}
 		q["convs"] = []string{strings.Join(ids, ",")}
+	}
+	if f.Name != "" {
+		q["name"] = []string{f.Name}
+	}
+	if f.ChannelArchived {
+		q["channel_archived"] = []string{"true"}
 	}
 	return q
 }

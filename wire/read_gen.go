@@ -171,8 +171,16 @@ func (d *Decoder) readFeedFilter(name string, v *FeedFilter) {
 					v.Convs[i] = chat.ConvID(d.string(key))
 				}
 			}
+		case "name":
+			if o.once(d, fName) {
+				v.Name = string(d.string(key))
+			}
+		case "channel_archived":
+			if o.once(d, fChannelArchived) {
+				v.ChannelArchived = d.bool(key)
+			}
 		default:
-			d.refuseUnknown(name, key, "unread, kind, data, convs")
+			d.refuseUnknown(name, key, "unread, kind, data, convs, name, channel_archived")
 		}
 	}
 }

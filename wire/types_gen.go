@@ -876,10 +876,12 @@ type Source struct {
 
 // FeedFilter selects the conversations of a list that meet all of the given conditions.
 type FeedFilter struct {
-	Unread bool          // If true, selects conversations that have unread messages or threads, or are marked as unread.
-	Kind   chat.Kind     // Selects conversations of this kind.
-	Data   chat.Data     // The required values of custom data fields. A list accepts any of its values, null matches a missing field, and an object has nested fields.
-	Convs  []chat.ConvID // Selects the conversations with these IDs.
+	Unread          bool          // If true, selects conversations that have unread messages or threads, or are marked as unread.
+	Kind            chat.Kind     // Selects conversations of this kind.
+	Data            chat.Data     // The required values of custom data fields. A list accepts any of its values, null matches a missing field, and an object has nested fields.
+	Convs           []chat.ConvID // Selects the conversations with these IDs.
+	Name            string        // Selects conversations with this text in their ID or title, ignoring case, and all that are named after their members. Requires list_search.
+	ChannelArchived bool          // If true, selects archived channels. Requires the feature list_search.
 }
 
 // Mark is the caller's read and delivery position in a conversation.

@@ -250,6 +250,9 @@ var feedFilter = declared("FeedFilter", "selects the conversations of a list tha
 	optional("data", customData,
 		"The required values of custom data fields. A list accepts any of its values, null matches a missing field, and an object has nested fields."),
 	optional("convs", list(convID, limit("FeedConvsMax")).with("minItems", 1).keepEmpty(), "Selects the conversations with these IDs."),
+	optional("name", text.max(chat.TitleRunesMax),
+		"Selects conversations with this text in their ID or title, ignoring case, and all that are named after their members. Requires list_search."),
+	optional("channel_archived", boolean, "If true, selects archived channels. Requires the feature list_search."),
 ).refuseUnknown()
 
 var feedPage = declared("FeedPage", "contains the latest entries of one conversation in the conversation list.", conv, head, more, pageEntries)

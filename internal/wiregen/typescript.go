@@ -13,7 +13,7 @@ import (
 var interfaces = views{
 	"Attachment": {of: attachment}, "Change": {of: change}, "Entry": {of: entry, require: "salt"}, "Hit": {of: hit},
 	"Mark": {of: mark}, "Note": {of: note}, "Receipt": {of: memberMark}, "LinkPreview": {of: linkPreview}, "Source": {of: source},
-	"Box": {of: box}, "KeyLog": {of: keyLog}, "LastMessage": {of: lastMessage}, "FeedFilter": {of: feedFilter},
+	"Box": {of: box}, "KeyLog": {of: keyLog}, "LastMessage": {of: lastMessage}, "FeedFilter": {of: feedFilter, without: "name channel_archived"},
 	"Button": {of: button}, "NewPoll": {of: newPoll}, "Call": {of: call}, "CallSeat": {of: callSeat}, "CallSummary": {of: callSummary},
 
 	"FeedRow":    {of: feedRow, require: "version head msg_no read read_no delivered unread"},

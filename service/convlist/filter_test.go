@@ -69,6 +69,36 @@ func TestUnreadFilterIncludesFollowedThreads(t *testing.T) {
 	}
 }
 
+// One request finds a conversation by its name, or the archived channels, among more conversations than fit on a page.
+func TestSearchingTakesOneRequest(t *testing.T) {
+	t.Parallel()
+	in := newInbox(t)
+	in.live.Close()
+	in.setRole(chat.Writer) // of "a", which has no title
+	for i := range 2 * wire.FeedRowsMax {
+		id, title := chat.ConvID(fmt.Sprint("c", i, "x")), fmt.Sprint("Café ", i, "!")
+		in.Must(t, conv.Create{Conv: id, Kind: chat.Channel, Title: title, Creator: "bob", Device: "d", ClientID: in.id()})
+	}
+	want := func(filter wire.FeedFilter, ids ...chat.ConvID) {
+		t.Helper()
+		f, _ := in.read(wire.FeedRequest{Filter: &filter})
+		var got []chat.ConvID
+		for _, row := range f.Rows {
+			got = append(got, row.Conv)
+		}
+		if slices.Sort(got); !slices.Equal(got, ids) || f.Before != "" {
+			t.Errorf("%+v selects %q with the cursor %q, want %q on one page", filter, got, f.Before, ids)
+		}
+	}
+	want(wire.FeedFilter{Name: "CAFÉ 7!"}, "a", "c7x")
+	want(wire.FeedFilter{Name: "C8X"}, "a", "c8x")
+	want(wire.FeedFilter{Name: "unknown"}, "a")
+	want(wire.FeedFilter{ChannelArchived: true})
+	alter := conv.Alter{Conv: "c9x", Actor: "bob", Device: "d", ClientID: in.id()}
+	in.Must(t, conv.AlterWithPermissions{Alter: alter, Options: conv.Options{Archiving: conv.Archive}})
+	want(wire.FeedFilter{ChannelArchived: true}, "c9x")
+}
+
 func TestInvalidFilters(t *testing.T) {
 	t.Parallel()
 	in, ref := newInbox(t), uint64(1)
@@ -89,6 +119,7 @@ func TestInvalidFilters(t *testing.T) {
 	ask(`"filter":{"convs":[]}`, "1 to 100")
 	ask(`"filter":{"convs":[`+strings.Repeat(`"a",`, wire.FeedConvsMax)+`"a"]}`, "100")
 	ask(`"filter":{"data":{"a":"`+strings.Repeat("x", wire.FeedDataBytesMax)+`"}}`, "1024 bytes")
+	ask(`"filter":{"name":"`+strings.Repeat("x", chat.TitleRunesMax+1)+`"}`, fmt.Sprint(chat.TitleRunesMax))
 	ask(`"list":1`, "requires a filter")
 	ask(`"close":true`, "number of a list")
 	for i := range wire.FeedListsMax {

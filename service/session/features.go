@@ -85,6 +85,7 @@ var capabilities = withPermissions([]capability{
 	{name: "unread_reactions"},
 	{name: "seen_messages"},
 	{name: "calls", enabled: func(s *Session) bool { return s.deps.Calls }},
+	{name: "list_search", since: fsm.Level10},
 })
 
 // withPermissions appends the features that only [chat.PermissionFields] declares.

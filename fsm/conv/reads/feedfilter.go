@@ -2,6 +2,8 @@ package reads
 
 import (
 	"slices"
+	"strings"
+	"unicode/utf8"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
@@ -21,6 +23,10 @@ func walkFilter(f *wire.FeedFilter, c *flat.Codec) {
 	flat.Byte(c, &f.Kind)
 	flat.Str(c, (*string)(&f.Data), wire.FeedDataBytesMax)
 	flat.Str8s(c, &f.Convs, wire.FeedConvsMax)
+	if c.More(f.Searches()) { // feature level 10
+		c.Flags(&f.ChannelArchived)
+		flat.Str(c, &f.Name, utf8.UTFMax*chat.TitleRunesMax)
+	}
 }
 
 // filteredPage is like page for a query with a filter.
@@ -30,14 +36,14 @@ func (l *List) filteredPage(r fsm.Reader, q *FeedQuery) (Feed, error) {
 		return Feed{}, err
 	}
 	f, items := l.beginPage(q)
-	limit, reads := bounded(q.Limit, FeedRowsMax), 0
+	limit, reads, name := bounded(q.Limit, FeedRowsMax), 0, strings.ToLower(q.Filter.Name)
 	for _, c := range items {
 		changed := c.NewAfter(q.After)
 		wanted := changed || q.Resend && c.NewAfter(0)
 		if !wanted || q.OpenOnly && chat.IsPrivate(c.Conv) || !c.canMatch(q.Filter) {
 			continue
 		}
-		matches, mayHaveMatched := !q.Filter.Unread || c.showsUnread(), changed && q.After > 0
+		matches, mayHaveMatched := c.hasState(q.Filter) && c.mayBeNamed(name), changed && q.After > 0
 		if matchesData != nil && !c.Deleted && (matches || mayHaveMatched) {
 			reads++
 			data, err := c.data(r, l.group)
@@ -68,6 +74,18 @@ func (l *List) filteredPage(r fsm.Reader, q *FeedQuery) (Feed, error) {
 // canMatch evaluates the conditions whose result never changes. The kind of a deleted conversation is unknown.
 func (c *Listed) canMatch(f *wire.FeedFilter) bool {
 	return (f.Kind == 0 || f.Kind == c.card.Kind || c.Deleted) && (len(f.Convs) == 0 || slices.Contains(f.Convs, c.Conv))
+}
+
+func (c *Listed) hasState(f *wire.FeedFilter) bool {
+	return (!f.Unread || c.showsUnread()) && (!f.ChannelArchived || c.ChannelArchived)
+}
+
+// mayBeNamed reports whether a lowercase text may be part of the conversation's name. The names of members are in other Raft groups.
+func (c *Listed) mayBeNamed(text string) bool {
+	if text == "" || c.card.Title == "" || c.card.Kind == chat.Direct {
+		return true
+	}
+	return strings.Contains(strings.ToLower(c.card.Title), text) || strings.Contains(strings.ToLower(string(c.Conv)), text)
 }
 
 func (c *Listed) showsUnread() bool {

@@ -50,7 +50,8 @@ func listConversations(ctx context.Context, c *session, in listInput) (out conve
 	if in.Unread {
 		query.Set("unread", "true")
 	}
-	if in.Name != "" { // the node cannot filter by name
+	if in.Name != "" { // the node leaves it to the client to compare the names of people
+		query.Set("name", withoutSigil(in.Name))
 		query.Set("limit", pageSize(conversationsMax, conversationsMax))
 	}
 	out = conversationList{Conversations: []conversation{}, continuation: continuation{NextCursor: in.Cursor}}
@@ -59,6 +60,10 @@ func listConversations(ctx context.Context, c *session, in listInput) (out conve
 			query.Set("before", out.NextCursor)
 		}
 		reply, err := c.getFrame(ctx, wire.FeedType, "/v1/feed", query)
+		if chat.CodeOf(err) == chat.Invalid && query.Has("name") { // the cluster lacks the feature list_search, or the name is too long
+			query.Del("name")
+			reply, err = c.getFrame(ctx, wire.FeedType, "/v1/feed", query)
+		}
 		if err != nil {
 			return out, err
 		}

@@ -57,7 +57,11 @@ func (a *app) runFullScreen(cmd *cobra.Command) error {
 // listConversations prints the conversations of a user, or else their archived channels, the newest first.
 func (a *app) listConversations(cmd *cobra.Command, c *client.Client, archived bool) error {
 	rows := [][]string{{"CONVERSATION", "UNREAD", "LAST", "NAME"}}
-	for q := (client.FeedQuery{Limit: wire.FeedRowsMax, Last: true}); ; {
+	q := client.FeedQuery{Limit: wire.FeedRowsMax, Last: true}
+	if archived {
+		q.Filter = &wire.FeedFilter{Kind: chat.Channel, ChannelArchived: hasFeature(c, "list_search")}
+	}
+	for {
 		ctx, cancel := requestContext(cmd)
 		f, err := c.Feed(ctx, q)
 		cancel()
