@@ -44,6 +44,10 @@ func (x *index) find(q *Query) []Person {
 	return s.found
 }
 
+// denseShare decides how the users who share a conversation with the caller are searched. If they are at least one in this many candidates,
+// a search in result order soon has enough of them. Otherwise it is faster to examine and sort them all.
+const denseShare = 16
+
 // finder holds the state of one search.
 type finder struct {
 	*index
@@ -60,7 +64,7 @@ func (s *finder) add(p *pattern, shared bool) {
 	}
 	var more []*entry
 	matches := func(e *entry) bool { return p.matches(e) && s.shows(e, shared) }
-	if shared && len(s.q.Circle) < s.entries.Candidates(p.needles) {
+	if shared && len(s.q.Circle)*denseShare < s.entries.Candidates(p.needles) {
 		for _, key := range s.q.Circle {
 			if e := s.entries.Get(key); e != nil && matches(e) {
 				more = append(more, e)

@@ -214,3 +214,27 @@ func FuzzAnswer(f *testing.F) {
 		}
 	})
 }
+
+// The caller shares a conversation with half of all users. A search by no or one letter does not collect them all, which would allocate more
+// for more users.
+func TestShortSearchInAWideCircle(t *testing.T) {
+	allocations := func(people int, text string) float64 {
+		o, q := newOffice(t), Query{Text: text, Limit: 8}
+		for i := range people {
+			u := chat.UserID(fmt.Sprint("u", i))
+			if o.name(u, fmt.Sprint("Ann ", i)); i%2 == 0 {
+				q.Circle = append(q.Circle, fsm.KeyOfUser(u))
+			}
+		}
+		slices.Sort(q.Circle)
+		if got, want := ids(o.find(q)), ids(o.plainly(&q)); got != want {
+			t.Errorf("%q finds %s, want %s", text, got, want)
+		}
+		return testing.AllocsPerRun(10, func() { o.groups[testGroup].people.index.find(&q) })
+	}
+	for _, text := range []string{"", "a"} {
+		if few, many := allocations(500, text), allocations(4000, text); many > few {
+			t.Errorf("a search for %q allocates %v times among 4,000 users, and %v times among 500", text, many, few)
+		}
+	}
+}
