@@ -35,6 +35,7 @@ const lists = `
 	ann GET feed
 	ann GET feed?limit=1
 	ann GET feed?unread=true&kind=group&convs=room&data=%7B%7D
+	ann GET feed?name=room&channel_archived=true
 	ann GET feed?entries=3&sealed=true
 	ann GET drafts
 	ann GET scheduled
