@@ -155,6 +155,18 @@ func TestThreadPageCostsTheSameInALongList(t *testing.T) {
 	}
 }
 
+// Every page of threads comes with the user's blocks, which only direct conversations can have.
+func TestBlocksAreReadFromDirectConversationsOnly(t *testing.T) {
+	s := newScene(t, fsm.Level5)
+	for _, id := range []chat.ConvID{"a", "d", "z"} {
+		s.ok(fsmtest.Group(id, "ann", s.id()))
+	}
+	s.ok(conv.SetMark{Conv: chat.DirectID("ann", "bob"), User: "ann", Device: "phone", Mask: rows.Blocks, Flags: rows.Blocks})
+	n := 0
+	blocked, err := reads.ReadBlocked(fsmtest.Counting{Reader: s.log.Store, Rows: &n}, group, "ann")
+	s.equal("the users, the rows and the error", []any{blocked, n, err}, "[[bob] 1 <nil>]")
+}
+
 // listed is a reader whose conversation lists cost nothing, like cached ones.
 type listed struct {
 	fsm.Reader

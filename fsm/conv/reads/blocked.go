@@ -11,6 +11,8 @@ import (
 // BlockedMax is the number of users at which the response to a [BlockedQuery] is truncated.
 const BlockedMax = 1000
 
+const directPrefix = "d~" // begins the ID of every direct conversation, as from [chat.DirectID]
+
 // BlockedQuery asks a Raft group for the users whom User has blocked. It requires feature level 5.
 type BlockedQuery struct{ User chat.UserID }
 
@@ -37,7 +39,7 @@ func answerBlocked(dst []byte, r fsm.Reader, group uint32, req []byte) ([]byte, 
 
 // ReadBlocked returns up to [BlockedMax] users whom a user has blocked in this Raft group's direct conversations.
 func ReadBlocked(r fsm.Reader, group uint32, user chat.UserID) (users []chat.UserID, err error) {
-	err = eachMark(r, group, user, func(conv []byte, mark rows.Mark) {
+	err = eachMarkWith(r, group, user, directPrefix, func(conv []byte, mark rows.Mark) {
 		if mark.Flags&rows.Blocks != 0 && !chat.IsPrivate(chat.ConvID(conv)) && len(users) < BlockedMax {
 			users = append(users, rows.PeerOf(conv, user))
 		}

@@ -352,14 +352,19 @@ func errNoFeeds(r fsm.Reader, group uint32) error {
 }
 
 func eachMark(r fsm.Reader, group uint32, user chat.UserID, fn func(conv []byte, mark rows.Mark)) error {
-	lower := rows.MarkKey(nil, group, user, "")
+	return eachMarkWith(r, group, user, "", fn)
+}
+
+// eachMarkWith visits a user's read state rows for the conversations whose IDs have a prefix.
+func eachMarkWith(r fsm.Reader, group uint32, user chat.UserID, prefix string, fn func(conv []byte, mark rows.Mark)) error {
+	lower := rows.MarkKey(nil, group, user, prefix)
 	upper := append(slices.Clone(lower), 0xff) // sorts after every ID, because IDs are ASCII
 	return r.Scan(lower, upper, false, func(k, val []byte) (bool, error) {
 		var mark rows.Mark // rows.Scan would allocate it on the heap
 		if err := rows.Decode(k, val, &mark); err != nil {
 			return false, err
 		}
-		fn(k[len(lower):], mark)
+		fn(k[len(lower)-len(prefix):], mark)
 		return true, nil
 	})
 }
