@@ -20,7 +20,7 @@ def test_a_server_without_tls_is_explained() -> None:
     async def ask() -> None:
         transport = Transport(URL.replace("http", "https", 1))
         try:
-            await transport.send(Call("GET", "/v1/me", patience=0), lambda response: response.aread())
+            await transport.send(Call("GET", "/v1/me", patience=0), lambda response: response.read())
         finally:
             await transport.close()
 

@@ -124,7 +124,7 @@ def test_a_view_ends_with_its_access(ann: ChatClient, bob: ChatClient, conv: str
 def test_many_views_starve_nothing_and_show_a_message_once(ann: ChatClient, conv: str) -> None:
     async def main() -> None:
         async with AsyncChatClient(URL, backend.token(str(ann.user))) as client:
-            views = [client.timeline(conv) for _ in range(110)]  # more than the default size of httpx's pool
+            views = [client.timeline(conv) for _ in range(110)]  # more than the default size of aiohttp's pool
             for view in views:
                 async for state in view:
                     if state.connected:

@@ -8,8 +8,9 @@ from abc import ABC, abstractmethod
 from collections.abc import Awaitable, Callable, Mapping
 
 from ._errors import ChatError, RejectedError, SignedOutError, UnreachableError
+from ._http import SILENCE_SECONDS, Reader
 from ._store import Namespace, Store
-from ._transport import FOREVER, SILENCE_SECONDS, Call, Reader, Transport, json_of, log
+from ._transport import FOREVER, Call, Transport, json_of, log
 from ._wire import decode, encode
 from .models import Grant, Me
 

@@ -10,11 +10,11 @@ from collections.abc import AsyncIterator
 from pathlib import Path
 from typing import BinaryIO
 
-import httpx
 from msgspec import Struct
 
 from ._credentials import Credentials
 from ._errors import ChatError
+from ._http import Response
 from ._transport import Call, json_of
 from .models import Attachment
 
@@ -56,10 +56,10 @@ async def download(credentials: Credentials, conv: str, attachment: Attachment, 
         raise ChatError("invalid", f"{attachment.name} is stored outside chatnode; use the attachment's url or reference")
     partial = path.with_name(f".chatnode-{secrets.token_hex(8)}.part")
 
-    async def read(response: httpx.Response) -> None:
+    async def read(response: Response) -> None:
         digest = hashlib.sha256()
         with partial.open("wb") as file:
-            async for chunk in response.aiter_bytes():
+            async for chunk in response.content.iter_any():
                 digest.update(chunk)
                 file.write(chunk)
         if base64.b64encode(digest.digest()).decode() not in response.headers.get("Repr-Digest", ""):

@@ -7,14 +7,14 @@ and their logs are read from positions in the store.
 import asyncio
 from collections.abc import AsyncGenerator
 
-import httpx
-from msgspec import Struct, structs
+from msgspec import Struct, json, structs
 
 from ._credentials import Credentials
 from ._errors import ChatError
+from ._http import Response
 from ._store import Store
 from ._transport import FOREVER, LONG_POLL_WAIT, Call, Query, json_of, log
-from ._wire import decode, encode
+from ._wire import decode
 from .models import ConversationRow, CurrentMessage, Entry
 
 _PAGE_SIZE = 200
@@ -45,6 +45,9 @@ class _Page(Struct):
     messages: list[CurrentMessage] = []
     more: bool = False
     cluster: str = ""  # from the response's header
+
+    def by_seq(self) -> dict[int, CurrentMessage]:
+        return {message.seq: message for message in self.messages}
 
 
 class _Metadata(Struct):
@@ -108,7 +111,7 @@ class Inbox:
     async def _changed_rows(self, *, wait: bool) -> list[ConversationRow]:
         """Returns the rows that have changed since the previous call, or all rows at first."""
 
-        async def read(response: httpx.Response) -> tuple[str, _Feed]:
+        async def read(response: Response) -> tuple[str, _Feed]:
             return response.headers.get("Chatnode-Cluster", ""), await json_of(_Feed)(response)
 
         if self._partial:
@@ -135,10 +138,11 @@ class Inbox:
         if page.cluster != position.cluster:
             return [(None, await self._restored(conv, position))], True
         steps: list[_Step] = []
+        messages = page.by_seq()
         for entry in page.entries:
             is_member = not self._changes_user(entry, "member_removed") and (position.is_member or self._changes_user(entry, "member_added"))
             position = _Position(page.cluster, entry.seq, entry.time, is_member)
-            if is_member and (message := await self._completed_by(conv, entry, page)):
+            if is_member and (message := await self._completed_by(conv, entry, messages)):
                 steps.append((message, position))
         return [*steps, (None, position)], page.more
 
@@ -159,7 +163,7 @@ class Inbox:
                 return _Position(page.cluster, 0, 0)
             page = await self._read(conv, {"before": page.entries[0].seq})
 
-    async def _completed_by(self, conv: str, entry: Entry, page: _Page) -> CurrentMessage | None:
+    async def _completed_by(self, conv: str, entry: Entry, messages: dict[int, CurrentMessage]) -> CurrentMessage | None:
         """Returns the message to deliver for an entry. A streamed message is delivered for the edit that finishes it."""
         if entry.type not in ("message", "edit") or entry.sender == self._credentials.user:
             return None
@@ -167,13 +171,13 @@ class Inbox:
         if metadata.more or (entry.type == "edit" and not metadata.streamed):
             return None
         seq = entry.target if entry.type == "edit" else entry.seq
-        message = _find(page, seq)
+        message = messages.get(seq)
         if message is None or message.text_omitted:
-            message = _find(await self._read(conv, {"after": seq - 1, "limit": 1, "current": True}), seq)
+            message = (await self._read(conv, {"after": seq - 1, "limit": 1, "current": True})).by_seq().get(seq)
         return None if message is None or message.deleted or message.imported else message
 
     async def _read(self, conv: str, query: Query) -> _Page:
-        async def read(response: httpx.Response) -> _Page:
+        async def read(response: Response) -> _Page:
             return structs.replace(await json_of(_Page)(response), cluster=response.headers.get("Chatnode-Cluster", ""))
 
         call = Call("GET", t"/v1/conversations/{conv}/entries", query={"limit": _PAGE_SIZE, **query}, patience=_READ_PATIENCE_SECONDS)
@@ -194,7 +198,7 @@ class Inbox:
             raise ChatError("corrupt", f"the stored position in {conv} is unreadable; start with an empty store to skip to the present") from error
 
     def _save(self, conv: str, position: _Position) -> None:
-        self._store.write(_key(conv), encode(position))
+        self._store.write(_key(conv), json.encode(position).decode())
 
 
 def _key(conv: str) -> str:
@@ -203,7 +207,3 @@ def _key(conv: str) -> str:
 
 def _is_readable(row: ConversationRow) -> bool:
     return row.role != "none" and not row.deleted and not row.private
-
-
-def _find(page: _Page, seq: int) -> CurrentMessage | None:
-    return next((message for message in page.messages if message.seq == seq), None)

@@ -2,9 +2,11 @@
 
 import asyncio
 import os
+import queue
 import threading
 from collections.abc import AsyncGenerator, Awaitable, Callable, Generator
 from concurrent import futures
+from contextlib import suppress
 from typing import override
 
 from ._errors import ChatError
@@ -48,16 +50,33 @@ class BackgroundLoop:
         if threading.current_thread() is self._thread:
             raise ChatError("invalid", "a store or on_user cannot call the synchronous client, because it would wait for itself")
 
+        # A bot comes here for each message, and run_coroutine_threadsafe would cost it two futures and three more turns of the loop.
+        outcome = queue.SimpleQueue[asyncio.Task[T]]()
+        task: asyncio.Task[T] | None = None
+
         async def awaited() -> T:
             return await work()
 
-        future = asyncio.run_coroutine_threadsafe(awaited(), self._loop)
+        def start() -> None:
+            nonlocal task
+            task = self._loop.create_task(awaited(), eager_start=True)
+            if task.done():
+                outcome.put(task)
+            else:
+                task.add_done_callback(outcome.put)
+
+        self._loop.call_soon_threadsafe(start)
         try:
-            while not futures.wait([future], timeout=0.25).done:  # on Windows, Ctrl-C does not interrupt a wait without a timeout
-                pass
-            return future.result()
-        finally:
-            future.cancel()
+            while True:
+                with suppress(queue.Empty):  # on Windows, Ctrl-C does not interrupt a wait without a timeout
+                    done = outcome.get(timeout=0.25)
+                    break
+        except BaseException:
+            self._loop.call_soon_threadsafe(lambda: task and task.cancel())
+            raise
+        if done.cancelled():
+            raise futures.CancelledError
+        return done.result()
 
     def call[T](self, function: Callable[[], T]) -> T:
         async def called() -> T:

@@ -6,33 +6,32 @@ import math
 import random
 import re
 import time
-from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
-from contextlib import aclosing
+from collections.abc import AsyncIterator, Callable, Mapping, Sequence
 from dataclasses import KW_ONLY, dataclass, field
 from http import HTTPStatus
 from string.templatelib import Template
 from typing import Any, Protocol
+from urllib.parse import quote
 
-import httpx
+from yarl import URL
 
 from ._errors import ChatError, RejectedError, UnreachableError
+from ._http import NoResponseError, Origin, Reader, Response
 from ._wire import decode, encode, idempotency_key, render_path
 from .models import Problem
 
 log = logging.getLogger("chatnode")
 
-SILENCE_SECONDS = 15.0
 PATIENCE_SECONDS = 30.0
 FOREVER = math.inf
 LONG_POLL_WAIT = "10s"  # shorter than SILENCE_SECONDS
 # Every SDK has this rule, and client/testdata/addresses.json tests them all.
 _LOOPBACK = re.compile(r"(localhost|127(\.\d{1,3}){3}|\[::1\])(:\d+)?([/?#]|$)", re.IGNORECASE | re.ASCII)
 _NO_TLS = re.compile(r"WRONG_VERSION_NUMBER|RECORD_LAYER_FAILURE")  # what OpenSSL makes of a response in plain HTTP
+_URL_PUNCTUATION = "%/?#[]@:!$&'()*+,;="
 _BACKOFF_MIN_SECONDS, _BACKOFF_MAX_SECONDS = 0.25, 5.0
 
 type Query = Mapping[str, str | int | bool]
-type Reader[T] = Callable[[httpx.Response], Awaitable[T]]
-"""Reads a successful response. It raises ValueError if the body is not what a node would send."""
 
 
 class Authorizer(Protocol):
@@ -64,16 +63,16 @@ class Call:
 
 
 def json_of[T](model: type[T]) -> Reader[T]:
-    async def read(response: httpx.Response) -> T:
-        return decode(await response.aread(), model)
+    async def read(response: Response) -> T:
+        return decode(await response.read(), model)
 
     return read
 
 
-async def any_body(response: httpx.Response) -> Any:
+async def any_body(response: Response) -> Any:
     """Reads JSON if there is any, and otherwise bytes. Only a node's header tells those from the page of a captive portal."""
-    body = await response.aread()
-    if response.status_code == HTTPStatus.NO_CONTENT:
+    body = await response.read()
+    if response.status == HTTPStatus.NO_CONTENT:
         return None
     if "json" in response.headers.get("Content-Type", ""):
         return decode(body, object)
@@ -84,12 +83,10 @@ async def any_body(response: httpx.Response) -> Any:
 
 class Transport:
     def __init__(self, urls: str | Sequence[str]) -> None:
-        self._nodes = [_base_url(url) for url in (urls.split(",") if isinstance(urls, str) else urls)]
+        self._nodes = [Origin(_base_url(url)) for url in (urls.split(",") if isinstance(urls, str) else urls)]
         if not self._nodes:
             raise ChatError("invalid", "pass the URL of at least one node, such as http://127.0.0.1:7400")
         self._current = 0
-        self._http: httpx.AsyncClient | None = None
-        self._loop: asyncio.AbstractEventLoop | None = None
 
     async def send[T](self, call: Call, read: Reader[T], authorizer: Authorizer | None = None) -> T:
         """Repeats a call until it succeeds, fails for good, or runs out of patience."""
@@ -127,19 +124,21 @@ class Transport:
             headers["Idempotency-Key"] = call.key
         if body is not None:
             headers["Content-Type"] = "application/json"
-        index, http = self._current, self._client()
-        node = self._nodes[index]
-        url = httpx.URL(node + path).copy_merge_params(call.query)
-        request = http.build_request(call.method, url, headers=headers, content=call.content() if call.content else body)
+        index = self._current
+        origin = self._nodes[index]
+        node = origin.url
+
+        async def read_success(response: Response) -> T:
+            if HTTPStatus.OK <= response.status < HTTPStatus.MULTIPLE_CHOICES:
+                return await read(response)
+            raise await _failure(node, response)
+
         try:
-            async with aclosing(await http.send(request, stream=True)) as response:
-                if response.is_success:
-                    return await read(response)
-                raise await _failure(node, response)
-        except httpx.RequestError as cause:
+            return await origin.request(call.method, _url(node, path, call.query), headers, call.content() if call.content else body, read_success)
+        except NoResponseError as cause:
             self._leave(index)
             advice = f"; if this server does not use TLS, write {node.replace('https', 'http', 1)}" if _NO_TLS.search(str(cause)) else ""
-            raise UnreachableError(f"no response from {node}: {cause!r}{advice}") from cause
+            raise UnreachableError(f"no response from {node}: {cause}{advice}") from cause
         except ValueError as cause:
             self._leave(index)
             raise UnreachableError(f"unexpected response from {node}; check that it is a chatnode server: {cause}") from cause
@@ -153,18 +152,14 @@ class Transport:
         if self._current == index:
             self._current = (index + 1) % len(self._nodes)
 
-    def _client(self) -> httpx.AsyncClient:
-        # Connections belong to an event loop, and a backend outlives its loop in a forked worker or between calls of asyncio.run.
-        loop = asyncio.get_running_loop()
-        if self._http is None or self._loop is not loop:
-            limits = httpx.Limits(max_connections=None, max_keepalive_connections=20)  # each view holds one, and must not starve other requests
-            self._http, self._loop = httpx.AsyncClient(timeout=SILENCE_SECONDS, limits=limits, follow_redirects=False), loop
-        return self._http
-
     async def close(self) -> None:
-        http, self._http = self._http, None
-        if http and self._loop is asyncio.get_running_loop():
-            await http.aclose()
+        for node in self._nodes:
+            await node.close()
+
+
+def _url(node: str, path: str, query: Query) -> URL:
+    url = URL(node + quote(path, safe=_URL_PUNCTUATION), encoded=True)  # otherwise an escaped ".." would be resolved
+    return url.update_query({name: encode(value) if isinstance(value, bool) else value for name, value in query.items()}) if query else url
 
 
 def _is_misaddressed(error: ChatError) -> bool:
@@ -172,12 +167,12 @@ def _is_misaddressed(error: ChatError) -> bool:
     return isinstance(error, RejectedError) and error.reason == "unknown_route"
 
 
-async def _failure(node: str, response: httpx.Response) -> ChatError:
+async def _failure(node: str, response: Response) -> ChatError:
     """Returns a rejection only for a node's own error, because callers discard data after one."""
     if response.headers.get("Content-Type", "").startswith("application/problem+json"):
-        return RejectedError(decode(await response.aread(), Problem))
+        return RejectedError(decode(await response.read(), Problem))
     retry_after = response.headers.get("Retry-After", "")
-    message = f"{node} responded with the status {response.status_code}, but not as a chatnode server; check the URL and any proxy"
+    message = f"{node} responded with the status {response.status}, but not as a chatnode server; check the URL and any proxy"
     return UnreachableError(message, min(int(retry_after), 60) if retry_after.isdecimal() else 0)
 
 
@@ -187,11 +182,11 @@ def _base_url(text: str) -> str:
     if "://" not in text:
         text = ("http://" if _LOOPBACK.match(text) else "https://") + text
     try:
-        url = httpx.URL(text)
-    except httpx.InvalidURL:
+        url = URL(text)
+    except ValueError:
         raise ChatError("invalid", advice) from None  # the cause could show a password
-    has_address = url.scheme in ("http", "https") and url.host and (url.port or 0) < 1 << 16
-    has_extras = url.userinfo or url.query or url.fragment
+    has_address = url.scheme in ("http", "https") and url.host
+    has_extras = any((url.user, url.password, url.query_string, url.fragment))
     if not has_address or has_extras:
         raise ChatError("invalid", advice)
     return str(url).rstrip("/").removesuffix("/v1")

@@ -9,11 +9,11 @@ from dataclasses import dataclass
 from string.templatelib import Template
 from typing import Self, cast
 
-import httpx
 from msgspec import structs
 
 from ._credentials import Credentials
 from ._errors import ChatError, UnreachableError
+from ._http import Response
 from ._items import Items, Positioned
 from ._outbox import UnsentMessage
 from ._transport import FOREVER, Call
@@ -96,8 +96,8 @@ class AsyncView[T]:
     async def load_older(self) -> None:
         """Adds one page of older items, if there are any."""
 
-        async def read(response: httpx.Response) -> LiveEvent:
-            return decode_event(await response.aread())
+        async def read(response: Response) -> LiveEvent:
+            return decode_event(await response.read())
 
         async with self._older:
             for _ in range(_OLDER_ATTEMPTS_MAX):
@@ -127,12 +127,12 @@ class AsyncView[T]:
         def before_attempt() -> None:
             acknowledged_earlier[:] = self._acknowledged
 
-        async def read(response: httpx.Response) -> None:
+        async def read(response: Response) -> None:
             if not response.headers.get("Content-Type", "").startswith("text/event-stream"):
                 raise ValueError("the body is not an event stream")
             parser = EventParser()
             try:
-                async for chunk in response.aiter_bytes():
+                async for chunk in response.content.iter_any():
                     for data in parser.feed(chunk):
                         event = decode_event(data)
                         call.query, call.failures = {**self._query, "cursor": event.cursor} if event.cursor else self._query, 0

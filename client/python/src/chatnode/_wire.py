@@ -52,7 +52,7 @@ def render_path(path: str | Template) -> str:
 def _escape(segment: str) -> str:
     if not segment:
         raise ChatError("invalid", "an ID in the request's path is empty")
-    return quote(segment, safe="", errors="replace").replace(".", "%2E")  # httpx would resolve ".."
+    return quote(segment, safe="", errors="replace").replace(".", "%2E")  # a proxy could resolve ".."
 
 
 def idempotency_key(name: str | None = None) -> str:
