@@ -1,11 +1,15 @@
+import sqlite3
 import stat
 import time
+from collections.abc import Callable
+from contextlib import closing
 from pathlib import Path
+from unittest import mock
 
 import pytest
 from conftest import URL, backend, group, set_role, texts
 
-from chatnode import ChatClient, ChatError, FileStore, MemoryStore, RejectedError, SignedOutError, Store, _outbox
+from chatnode import ChatClient, ChatError, FileStore, MemoryStore, RejectedError, SignedOutError, Store, _outbox, _store
 from chatnode.models import NewMessage, Problem
 
 
@@ -29,6 +33,35 @@ def test_file_store(tmp_path: Path) -> None:
     [file] = (tmp_path / "new").iterdir()
     assert b"value of Ann" not in file.read_bytes()
     assert stat.S_IMODE(file.stat().st_mode) == 0o600
+
+
+def test_a_store_with_a_rollback_journal_opens(tmp_path: Path) -> None:
+    with closing(sqlite3.connect(tmp_path / "chatnode.sqlite", autocommit=True)) as database:
+        database.executescript("CREATE TABLE store (key TEXT PRIMARY KEY, value TEXT NOT NULL); INSERT INTO store VALUES ('ann/device', 'py-1')")
+    assert FileStore(tmp_path).read("ann/device") == "py-1"
+
+
+@pytest.mark.parametrize("end", [ChatClient.close, ChatClient.sign_out])
+def test_a_burst_opens_the_store_once(ann: ChatClient, conv: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, end: Callable[[ChatClient], None]) -> None:
+    store, connect = FileStore(tmp_path), mock.Mock(wraps=sqlite3.connect)
+    monkeypatch.setattr(_store, "_OPEN_SECONDS", 3600)
+    monkeypatch.setattr(sqlite3, "connect", connect)
+    with backend.as_user(str(ann.user), store=store) as client:
+        for _ in range(10):
+            client.send(conv, "confidential").ack()
+        assert connect.call_count == 1
+        assert {stat.S_IMODE(file.stat().st_mode) for file in tmp_path.iterdir()} == {0o600}
+        end(client)
+        [file] = tmp_path.iterdir()
+        assert b"confidential" not in file.read_bytes()
+
+
+def test_a_sent_message_leaves_the_disk_of_an_idle_client(ann: ChatClient, conv: str, tmp_path: Path) -> None:
+    with backend.as_user(str(ann.user), store=FileStore(tmp_path)) as client:
+        client.send(conv, "confidential").ack()
+        while len(list(tmp_path.iterdir())) > 1:
+            time.sleep(0.05)
+        assert b"confidential" not in (tmp_path / "chatnode.sqlite").read_bytes()
 
 
 def test_leaving_the_client_sends_its_messages_once(ann: ChatClient, conv: str) -> None:

@@ -8,7 +8,7 @@ from typing import Any
 from ._credentials import SESSION_KEY, Credentials, Session, TokenCredentials, TokenSource
 from ._errors import ChatError, SignedOutError
 from ._outbox import Outbox, UnsentMessage
-from ._store import Namespace, Store
+from ._store import Namespace, Store, rest
 from ._transport import FOREVER, Call, Transport, any_body, json_of, log
 from ._view import AsyncView
 from ._wire import encode
@@ -112,6 +112,8 @@ class Account:
             keys.delete(key)
         if isinstance(credentials, Session):
             self._store.delete(SESSION_KEY)
+        rest(self._store)
+        if isinstance(credentials, Session):
             await self._revoke(credentials)
 
     async def set_push(self, method: str, body: object) -> None:
@@ -136,6 +138,7 @@ class Account:
             for task in self._tasks:
                 task.cancel()
             await asyncio.gather(*self._tasks, return_exceptions=True)
+            rest(self._store)
             await self._transport.close()
 
     async def _revoke(self, session: Session) -> None:

@@ -1,10 +1,15 @@
 """Where a client keeps what must survive a restart: its session, device ID, outbox and the positions of `messages`."""
 
+import asyncio
+import atexit
 import os
 import sqlite3
-from contextlib import closing
+import threading
+from contextlib import closing, suppress
 from pathlib import Path
 from typing import Protocol
+
+_OPEN_SECONDS = 1
 
 
 class Store(Protocol):
@@ -48,6 +53,8 @@ class FileStore:
         self._path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
         if not self._path.exists():  # opening an existing file would release the locks that SQLite holds in other threads
             self._path.touch(mode=0o600)
+        with suppress(sqlite3.OperationalError):  # if another process has the lock, the slower rollback journal is just as safe
+            self._execute("PRAGMA journal_mode = WAL")
         self._execute("CREATE TABLE IF NOT EXISTS store (key TEXT PRIMARY KEY, value TEXT NOT NULL)")
 
     def read(self, key: str) -> str | None:
@@ -63,10 +70,62 @@ class FileStore:
         return self._execute("SELECT key FROM store WHERE instr(key, ?) = 1", prefix)
 
     def _execute(self, statement: str, *values: str) -> list[str]:
-        # With a connection per statement, the store works in any thread and needs no closing.
-        with closing(sqlite3.connect(self._path, autocommit=True)) as database:
+        with _lock:
+            try:
+                return [row[0] for row in self._database().execute(statement, values)]
+            finally:
+                if not _is_on_event_loop():  # only a client's calls come in bursts
+                    rest(self)
+
+    def _database(self) -> sqlite3.Connection:
+        if self not in _open:
+            database = sqlite3.connect(self._path, autocommit=True, check_same_thread=False)
+            timer = threading.Timer(_OPEN_SECONDS, rest, [self])
+            timer.daemon = True
+            _open[self] = database, timer
+            timer.start()
+            database.execute("PRAGMA synchronous = FULL")
             database.execute("PRAGMA secure_delete = ON")  # sent messages and ended sessions must leave the file
-            return [row[0] for row in database.execute(statement, values)]
+        return _open[self][0]
+
+
+# A FileStore is open for a second at a time. So it needs no closing, and its write-ahead log does not keep deleted values for longer.
+_open: dict[FileStore, tuple[sqlite3.Connection, threading.Timer]] = {}
+_lock = threading.RLock()  # guards _open and the use of its connections
+
+
+def rest(store: Store) -> None:
+    """Closes a FileStore until its next use, which removes deleted values from the disk."""
+    with _lock:
+        if isinstance(store, FileStore) and store in _open:
+            database, timer = _open.pop(store)
+            timer.cancel()
+            with closing(database), suppress(sqlite3.Error):  # the log is durable, so a later checkpoint can do the work
+                database.execute("PRAGMA wal_checkpoint(TRUNCATE)")
+
+
+@atexit.register
+def _rest_all() -> None:
+    with _lock:
+        for store in list(_open):
+            rest(store)
+
+
+def _before_fork() -> None:
+    _lock.acquire()
+    _rest_all()  # SQLite's connections must not cross a fork
+
+
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(before=_before_fork, after_in_parent=_lock.release, after_in_child=_lock.release)
+
+
+def _is_on_event_loop() -> bool:
+    try:
+        asyncio.get_running_loop()
+    except RuntimeError:
+        return False
+    return True
 
 
 class Namespace:
