@@ -110,7 +110,7 @@ func pythonSnippets(t *testing.T) (files []string) {
 func TestPythonLinters(t *testing.T) {
 	t.Parallel()
 	python := pythonTools(t)
-	sources := []string{"src", "conformance", "../../examples/python", "../../examples/support/app.py"}
+	sources := []string{"src", "conformance", "../../examples/python", "../../examples/support/app.py", "../../bench/pythonsdk.py"}
 	const tests, fuzzerHooks = "tests", "../../test/described/testdata/schemathesis"
 	for _, command := range [][]string{
 		{python, "-m", "ruff", "check", "--no-cache", "--config", "pyproject.toml", tests, fuzzerHooks},
