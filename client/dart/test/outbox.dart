@@ -57,6 +57,24 @@ final tests = <String, Future<void> Function()>{
     );
   },
 
+  'sending does not rebuild the views of other conversations': () async {
+    final chat = await connect();
+    final (shown, other) = (await chat.newGroup(), await chat.newGroup());
+    final view = chat.timeline(shown);
+    await view.shows((state) => state.isConnected);
+    await chat.pause();
+    final before = view.value;
+    await chat.say(other, 'elsewhere');
+    expect(identical(view.value, before), true);
+  },
+
+  'unsent still lists the waiting messages after closing': () async {
+    final chat = await connect(token: () => throw const SocketException('offline'));
+    await chat.send('tea', const NewMessage(text: 'later'));
+    await chat.close();
+    expect(chat.unsent.value.length, 1);
+  },
+
   'writing is not reading, on a node of release 0.9.0 either': () async {
     final bob = await connect(user: 'bob');
     final conv = await bob.newGroup(writer: 'ann');

@@ -106,10 +106,10 @@ final class ChatClient {
 
   Future<void> _adopt(Credentials credentials) async {
     final account = await Account.open(_transport, credentials, _store);
-    void publishUnsent() => _unsent.value = List.unmodifiable(account.outbox.entries);
+    void publishUnsent() => _unsent.setLazily(() => List.unmodifiable(account.outbox.entries));
     _signedIn = _latest = account;
     _user.value = credentials.user;
-    account.outbox.listeners.add(publishUnsent);
+    account.outbox.listeners.add((_) => publishUnsent());
     publishUnsent();
     account.scope.onCancel(() {
       _signedIn = null;

@@ -73,7 +73,7 @@ abstract interface class LiveView<T extends LiveItem> implements Observable<View
 final class ViewFollower<T extends LiveItem> implements LiveView<T> {
   ViewFollower(this._account, this._target, {required this._isPaused}) : scope = Scope(_account.scope) {
     _deliveredBefore = _account.outbox.deliveredCount;
-    _account.outbox.listeners.add(_publish);
+    _account.outbox.listeners.add(_outboxChanged);
     _publish();
     scope.onCancel(_finish);
     unawaited(_start());
@@ -193,6 +193,10 @@ final class ViewFollower<T extends LiveItem> implements LiveView<T> {
     _publish();
   }
 
+  void _outboxChanged(String conv) {
+    if (conv == _target.conv) _publish();
+  }
+
   void _publish({bool save = false}) {
     if (!scope.isActive) return;
     if (save) _account.cache.save(_target, _items.snapshot);
@@ -239,7 +243,7 @@ final class ViewFollower<T extends LiveItem> implements LiveView<T> {
 
   void _finish() {
     _expiryTimer?.cancel();
-    _account.outbox.listeners.remove(_publish);
+    _account.outbox.listeners.remove(_outboxChanged);
     if (scope.reason is! ClosedException) _state.value = ViewState._(error: scope.reason);
     _state.close();
   }

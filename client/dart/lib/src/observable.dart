@@ -16,12 +16,20 @@ final class MutableObservable<T> implements Observable<T> {
 
   final _changes = StreamController<void>.broadcast(sync: true);
   T _value;
+  T Function()? _pending;
 
   @override
-  T get value => _value;
+  T get value {
+    if (_pending case final compute?) _value = compute();
+    _pending = null;
+    return _value;
+  }
 
-  set value(T value) {
-    _value = value;
+  set value(T value) => setLazily(() => value);
+
+  /// Changes the value, but computes it only if somebody reads it before the next change.
+  void setLazily(T Function() compute) {
+    _pending = compute;
     if (!_changes.isClosed) _changes.add(null);
   }
 
@@ -30,11 +38,11 @@ final class MutableObservable<T> implements Observable<T> {
     var missed = false;
     void deliver() {
       missed = listener.isPaused;
-      if (!missed) listener.add(_value);
+      if (!missed) listener.add(value);
     }
 
     void finish() {
-      if (missed) listener.add(_value);
+      if (missed) listener.add(value);
       missed = false;
       unawaited(listener.close());
     }

@@ -1,4 +1,5 @@
 import 'dart:async';
+import 'dart:collection';
 import 'dart:convert';
 
 import 'attempt.dart';
@@ -51,7 +52,6 @@ final class Outbox {
       for (final entry in _waiting) {
         entry._result.completeError(_scope.reason!);
       }
-      _entries.clear();
     });
   }
 
@@ -69,14 +69,14 @@ final class Outbox {
   final StoreSection _store;
   final Scope _scope;
   final _entries = <String, OutgoingMessage>{}; // by key, in order
-  final _sending = <String>{}; // the conversations for which _drain is running
+  final _queues = <String, Queue<OutgoingMessage>>{}; // the waiting messages of each conversation for which _drain is running
   final _delivered = <OutgoingMessage>[];
   final _additions = SerialQueue(); // keeps the order of messages whose callers do not wait for each other
   final _resolutions = SerialQueue(); // makes a double tap on "retry" harmless
   int _lastNumber = 0;
 
-  /// Each is called after every change.
-  final listeners = <void Function()>{};
+  /// Each is called after every change, with its conversation.
+  final listeners = <void Function(String conv)>{};
 
   /// The number of messages that the server has acknowledged to this object.
   int deliveredCount = 0;
@@ -98,9 +98,7 @@ final class Outbox {
       _entries[entry._key] = entry;
       if (entry.error case final error?) entry._result.completeError(error);
     }
-    for (final entry in _waiting.toList()) {
-      unawaited(_drain(entry.conv));
-    }
+    _waiting.toList().forEach(_schedule);
   }
 
   Future<OutgoingMessage> add(String conv, NewMessage message) async => _entries.length < _messagesMax ? _append(conv, message) : throw _full;
@@ -124,8 +122,8 @@ final class Outbox {
       return entry;
     }
     _entries[entry._key] = entry;
-    _notify();
-    unawaited(_drain(entry.conv));
+    _notify(entry.conv);
+    _schedule(entry);
     return entry;
   }
 
@@ -139,22 +137,26 @@ final class Outbox {
   Future<void> discard(OutgoingMessage rejected) => _resolve(rejected, () => _store.delete(rejected._key));
 
   Future<T?> _resolve<T>(OutgoingMessage rejected, Future<T> Function() change) => _resolutions.run(() async {
-    final current = _entries[rejected._key];
+    final current = _scope.isActive ? _entries[rejected._key] : null;
     if (current?.id != rejected.id || current?.error == null) return null;
     final result = await change();
     _entries.remove(rejected._key);
-    _notify();
+    _notify(rejected.conv);
     return result;
   });
 
-  Future<void> _drain(String conv) async {
-    if (!_sending.add(conv)) return;
-    while (_scope.isActive) {
-      final entry = _waiting.where((entry) => entry.conv == conv).firstOrNull;
-      if (entry == null) break;
+  void _schedule(OutgoingMessage entry) {
+    final queue = _queues.putIfAbsent(entry.conv, Queue.new)..add(entry);
+    if (queue.length == 1) unawaited(_drain(entry.conv, queue));
+  }
+
+  Future<void> _drain(String conv, Queue<OutgoingMessage> queue) async {
+    while (_scope.isActive && queue.isNotEmpty) {
+      final entry = queue.first;
       await _deliver(entry);
+      if (entry._result.isCompleted) queue.removeFirst();
     }
-    _sending.remove(conv);
+    _queues.remove(conv);
   }
 
   /// A failed write is ignored here. After a restart, the message is then sent again with the same ID, which the server recognizes.
@@ -174,7 +176,7 @@ final class Outbox {
       _store.write(entry._key, rejected._encode()).ignore();
       entry._result.completeError(error);
     }
-    _notify();
+    _notify(entry.conv);
   }
 
   Future<Ack> _post(Attempt attempt, OutgoingMessage entry) async {
@@ -183,9 +185,10 @@ final class Outbox {
     return Ack.fromJson(await attempt.json('POST', ['conversations', entry.conv, 'messages'], body: body));
   }
 
-  void _notify() {
+  void _notify(String conv) {
+    if (!_scope.isActive) return;
     for (final listener in listeners) {
-      listener();
+      listener(conv);
     }
   }
 
