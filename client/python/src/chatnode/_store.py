@@ -55,7 +55,7 @@ class FileStore:
             self._path.touch(mode=0o600)
         with suppress(sqlite3.OperationalError):  # if another process has the lock, the slower rollback journal is just as safe
             self._execute("PRAGMA journal_mode = WAL")
-        self._execute("CREATE TABLE IF NOT EXISTS store (key TEXT PRIMARY KEY, value TEXT NOT NULL)")
+        self._execute("CREATE TABLE IF NOT EXISTS store (key TEXT PRIMARY KEY, value TEXT NOT NULL) WITHOUT ROWID")  # one page per change
 
     def read(self, key: str) -> str | None:
         return next(iter(self._execute("SELECT value FROM store WHERE key = ?", key)), None)
