@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/chatnode/chatnode/auth"
@@ -28,6 +29,7 @@ type Provisioning struct {
 	invitations invitationLimits
 
 	mayRemoveLastAdmin bool
+	firstIsTaken       atomic.Bool // no further account can be the first; see [Provisioning.adminIfFirst]
 }
 
 func newProvisioning(b backend, access *Access, signIn *SignIn, directory *Directory, mail *Mail, passwords *auth.Passwords) *Provisioning {
@@ -85,8 +87,14 @@ func (s *Provisioning) initialFlags(ctx context.Context, u chat.UserID, admin *b
 // adminIfFirst looks for other users before it claims the first place, so that one of several concurrent requests wins. The claim alone
 // is not enough, because only accounts that an operator adds make it.
 func (s *Provisioning) adminIfFirst(ctx context.Context, u chat.UserID) (user.Flags, error) {
+	if s.firstIsTaken.Load() { // looking reads a whole page of accounts
+		return 0, nil
+	}
 	inUse, unknown := s.hasOtherUsers(ctx, u, leaderWait) // briefly, because an unavailable Raft group must not delay every later account
 	first, err := s.deps.First(ctx, u)
+	if inUse && cmp.Or(unknown, err) == nil && !first {
+		s.firstIsTaken.Store(true)
+	}
 	if first && unknown != nil {
 		inUse, err = s.hasOtherUsers(ctx, u, proposeWait)
 	}
