@@ -1,5 +1,5 @@
 // Package backend is the server-side client for chatnode. An application's server uses it to issue tokens for its users, manage users and
-// conversations, and verify webhooks. It calls the HTTP API and holds no connection. To chat as one user, use package client instead.
+// conversations, and verify webhooks. It calls the HTTP API and needs no closing. To chat as one user, use package client instead.
 //
 // Errors carry a machine-readable code; read it with [chat.CodeOf]. docs/guides/server-side-client.md is a tutorial.
 package backend
@@ -47,7 +47,7 @@ type Config struct {
 	// Token supplies the credentials of a program that does not have the secret. The token's scope determines which methods work.
 	Token client.TokenSource
 
-	HTTP *http.Client // nil means http.DefaultClient
+	HTTP *http.Client // nil means http.DefaultClient, with room for more idle connections unless the program has replaced its transport
 }
 
 // Client calls the HTTP API on behalf of an application. It is safe for concurrent use.
@@ -56,13 +56,13 @@ type Client struct {
 	user      chat.UserID
 	signer    *auth.HS256 // nil without the secret
 	token     client.TokenSource
-	http      *http.Client
+	http      *http.Client // nil for the default
 	preferred atomic.Int64 // the index of the node to try first
 }
 
 // New returns a Client. It does not contact the server.
 func New(cfg Config) (*Client, error) {
-	c := &Client{user: cmp.Or(cfg.User, "app"), token: cfg.Token, http: cmp.Or(cfg.HTTP, http.DefaultClient)}
+	c := &Client{user: cmp.Or(cfg.User, "app"), token: cfg.Token, http: cfg.HTTP}
 	for _, address := range cfg.Addresses {
 		base, err := client.BaseURL(address)
 		if err != nil {
@@ -165,7 +165,7 @@ func (c *Client) attempt(ctx context.Context, node, token string, r *Request) ([
 		req.Header.Set("Idempotency-Key", r.Key)
 	}
 	var body []byte
-	resp, err := c.http.Do(req)
+	resp, err := c.httpClient().Do(req)
 	if err == nil {
 		defer resp.Body.Close()
 		body, err = io.ReadAll(io.LimitReader(resp.Body, jsonapi.ResponseBytesMax))
