@@ -44,9 +44,25 @@ def test_the_environment_names_a_proxy(serve: Serve, monkeypatch: pytest.MonkeyP
     monkeypatch.setenv(variable, serve(echo).replace("http://", "ann:hidden@"))
     monkeypatch.setenv("no_proxy", "")
     assert attempt(node) == f"{node}/v1/me Basic ".encode() + base64.b64encode(b"ann:hidden")
-    for exception in ("*", "127.0.0.1", node.removeprefix("http://")):
+    for exception in ("*", "example.org, *", "127.0.0.1", "all://127.0.0.1", node, node.removeprefix("http://")):
         monkeypatch.setenv("no_proxy", exception)
         assert attempt(node) == b"/v1/me"
+    monkeypatch.setenv("no_proxy", "example.org,https://127.0.0.1")
+    assert attempt(node).startswith(node.encode())
+
+
+def test_a_redirect_is_not_followed(serve: Serve) -> None:
+    visits: list[BaseHTTPRequestHandler] = []
+    elsewhere = serve(visits.append)
+
+    def redirect(request: BaseHTTPRequestHandler) -> None:
+        request.send_response(307)
+        request.send_header("Location", elsewhere)
+        request.end_headers()
+
+    with pytest.raises(UnreachableError, match="status 307"):
+        attempt(serve(redirect))
+    assert not visits
 
 
 def test_a_refused_tunnel_does_not_show_the_password(serve: Serve, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -136,10 +136,16 @@ def _proxy_for(url: URL) -> URL | None:
     """Reads the environment once. aiohttp would do so for each request, in another thread."""
     proxies = urllib.request.getproxies()
     proxy = proxies.get(url.scheme) or proxies.get("all")
-    if not proxy or any(urllib.request.proxy_bypass(host) for host in (url.host or "", url.authority)):
+    if not proxy or _is_exempt(url, proxies.get("no", "")):
         return None
     if "://" not in proxy:
         proxy = "http://" + proxy
     if not proxy.lower().startswith(("http://", "https://")):
         raise ChatError("invalid", f"the proxy for {url} is not an HTTP proxy; change {url.scheme.upper()}_PROXY, or add the host to NO_PROXY")
     return URL(proxy)
+
+
+def _is_exempt(url: URL, no_proxy: str) -> bool:
+    """Applies NO_PROXY, including the entries that urllib ignores: a `*` among others, and those with a scheme."""
+    entries = {entry.strip().removeprefix(url.scheme + "://").removeprefix("all://").rstrip("/") for entry in no_proxy.split(",")}
+    return "*" in entries or any(host in entries or urllib.request.proxy_bypass(host) for host in (str(url.host), url.authority))
