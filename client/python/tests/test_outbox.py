@@ -1,3 +1,5 @@
+import asyncio
+import functools
 import sqlite3
 import stat
 import time
@@ -9,7 +11,7 @@ from unittest import mock
 import pytest
 from conftest import URL, backend, group, set_role, texts
 
-from chatnode import ChatClient, ChatError, FileStore, MemoryStore, RejectedError, SignedOutError, Store, _outbox, _store
+from chatnode import AsyncChatClient, ChatClient, ChatError, FileStore, MemoryStore, RejectedError, SignedOutError, Store, _outbox, _store
 from chatnode.models import NewMessage, Problem
 
 
@@ -54,6 +56,42 @@ def test_a_burst_opens_the_store_once(ann: ChatClient, conv: str, tmp_path: Path
         end(client)
         [file] = tmp_path.iterdir()
         assert b"confidential" not in file.read_bytes()
+
+
+def test_a_locked_store_keeps_no_connection_without_its_settings(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    store = FileStore(tmp_path)
+    store.write("session", "confidential" * 1000)
+    monkeypatch.setattr(sqlite3, "connect", functools.partial(sqlite3.connect, timeout=0))
+
+    async def delete() -> None:
+        with closing(sqlite3.connect(tmp_path / "chatnode.sqlite", autocommit=True)) as other:
+            other.executescript("PRAGMA locking_mode = EXCLUSIVE; BEGIN EXCLUSIVE")
+            with pytest.raises(sqlite3.OperationalError, match="locked"):
+                store.delete("session")
+        assert store not in _store._open
+        store.delete("session")
+
+    asyncio.run(delete())
+    _store.rest(store)
+    assert b"confidential" not in (tmp_path / "chatnode.sqlite").read_bytes()
+
+
+def test_a_backlog_leaves_the_store_in_groups_but_before_an_ack(ann: ChatClient, conv: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    store = FileStore(tmp_path)
+    execute = mock.Mock(wraps=store._execute)
+    monkeypatch.setattr(store, "_execute", execute)
+    monkeypatch.setattr(_outbox, "_REMOVAL_DELAY_SECONDS", 3600)
+
+    async def main() -> None:
+        async with AsyncChatClient(URL, backend.token(str(ann.user)), user=ann.user, store=store) as client:
+            deliveries = [await client.send(conv, "hello") for _ in range(20)]
+            await deliveries[9].ack()
+            assert len(store.keys(f"{ann.user}/outbox/")) == 10
+            await deliveries[-1]._entry.settled.wait()  # without an ack, the end of the backlog removes the others
+            assert store.keys(f"{ann.user}/outbox/") == []
+
+    asyncio.run(main())
+    assert sum(call.args[0].startswith("DELETE") for call in execute.call_args_list) == 2
 
 
 def test_a_sent_message_leaves_the_disk_of_an_idle_client(ann: ChatClient, conv: str, tmp_path: Path) -> None:

@@ -3,8 +3,11 @@
 import signal
 import subprocess
 import sys
+from pathlib import Path
 
 from conftest import backend
+
+from chatnode import FileStore
 
 PRELUDE = """
 import os, sys, threading, chatnode
@@ -72,3 +75,26 @@ print(backend.request("GET", "/v1/me")["user"])
 """
     with python(program) as server:
         assert server.communicate()[0].split() == ["app", "invalid", "app"]
+
+
+def test_forked_workers_share_a_store_and_keep_their_writes_when_killed(tmp_path: Path) -> None:
+    program = f"""
+import asyncio, signal
+store = chatnode.FileStore({str(tmp_path)!r})
+assert threading.active_count() == 1
+async def work(name):
+    for number in range(20):
+        store.write(f"{{name}}/{{number}}", "value")
+        if number % 3 == 0:
+            chatnode.FileStore({str(tmp_path)!r}).keys("")
+            chatnode._store.rest(store)
+for name in range(3):
+    if os.fork() == 0:
+        asyncio.run(work(name))
+        os.kill(os.getpid(), signal.SIGKILL)
+for _ in range(3):
+    os.wait()
+"""
+    with python(program) as server:
+        assert server.communicate()[1] == ""
+    assert len(FileStore(tmp_path).keys("")) == 60

@@ -8,7 +8,7 @@ from typing import Any
 from ._credentials import SESSION_KEY, Credentials, Session, TokenCredentials, TokenSource
 from ._errors import ChatError, SignedOutError
 from ._outbox import Outbox, UnsentMessage
-from ._store import Namespace, Store, rest
+from ._store import Namespace, Store, delete_all, rest
 from ._transport import FOREVER, Call, Transport, any_body, json_of, log
 from ._view import AsyncView
 from ._wire import encode
@@ -108,8 +108,7 @@ class Account:
             raise ChatError("invalid", "nothing was deleted, because the server has not named the token's user; pass user to the client")
         credentials.end(SignedOutError("the user has signed out"))
         keys = Namespace(self._store, credentials.user)
-        for key in keys.keys(""):
-            keys.delete(key)
+        delete_all(keys, keys.keys(""))
         if isinstance(credentials, Session):
             self._store.delete(SESSION_KEY)
         rest(self._store)

@@ -10,13 +10,14 @@ from msgspec import Struct, structs
 
 from ._credentials import Credentials
 from ._errors import ChatError, RejectedError
-from ._store import Store
+from ._store import Store, delete_all
 from ._transport import FOREVER, Call, json_of, log
 from ._wire import decode, encode, idempotency_key, render_path
 from .models import Ack, NewMessage, Problem
 
 MESSAGES_MAX = 10_000
 AGE_MAX_SECONDS = 6 * 24 * 3600  # the server deduplicates for seven days
+_REMOVAL_DELAY_SECONDS = 0.25
 _EXPIRED = Problem(type="urn:chatnode:error:expired", status=410, code="expired", title="the message could not be sent for six days")
 
 
@@ -44,18 +45,45 @@ class _Entry:
         self.settled.set()
 
 
+class _Removals:
+    """Deletes acknowledged messages from the store in groups, so that a backlog does not cost a sync for each.
+
+    A message that a crash leaves behind is sent again with the same ID, which the server recognizes.
+    """
+
+    def __init__(self, store: Store) -> None:
+        self._store = store
+        self._keys: list[str] = []
+        self._timer: asyncio.TimerHandle | None = None
+
+    def add(self, key: str) -> None:
+        self._keys.append(key)
+        self._timer = self._timer or asyncio.get_running_loop().call_later(_REMOVAL_DELAY_SECONDS, self.commit)
+
+    def commit(self) -> None:
+        if self._timer is None:
+            return
+        self._timer.cancel()
+        keys, self._keys, self._timer = self._keys, [], None
+        try:
+            delete_all(self._store, keys)
+        except Exception:
+            log.exception("cannot update the outbox in the store")
+
+
 class AsyncDelivery:
     """A message that has entered the outbox."""
 
-    def __init__(self, entry: _Entry) -> None:
+    def __init__(self, entry: _Entry, removals: _Removals) -> None:
         self.id = entry.unsent.id
-        self._entry = entry
+        self._entry, self._removals = entry, removals
 
     async def ack(self, timeout: float | None = None) -> Ack:
         """Waits until the server has stored the message, or raises its rejection. After a TimeoutError, the outbox keeps trying."""
         async with asyncio.timeout(timeout):
             await self._entry.settled.wait()
         if isinstance(self._entry.outcome, Ack):
+            self._removals.commit()  # no later run may find a message whose ack the application has seen
             return self._entry.outcome
         assert self._entry.outcome is not None
         raise self._entry.outcome
@@ -73,6 +101,7 @@ class Outbox:
         self._entries: dict[str, _Entry] = {}
         self._queues: dict[str, deque[_Entry]] = {}
         self._tasks: dict[str, asyncio.Task[None]] = {}
+        self._removals = _Removals(store)
         self._number = 0
         for key in sorted(store.keys("")):
             try:
@@ -86,7 +115,7 @@ class Outbox:
 
     def add(self, conv: str, message: NewMessage, id: str) -> AsyncDelivery:
         if earlier := self._entries.get(id):
-            return AsyncDelivery(earlier)
+            return AsyncDelivery(earlier, self._removals)
         if len(self._entries) >= MESSAGES_MAX:
             raise ChatError("too_large", f"the outbox has reached its limit of {MESSAGES_MAX} messages; wait for their acks, and discard rejected ones")
         return self._append(conv, message, id)
@@ -115,6 +144,7 @@ class Outbox:
 
     def stop(self, error: ChatError) -> list[asyncio.Task[None]]:
         """Stops sending, and returns the cancelled tasks. The messages stay in the store."""
+        self._removals.commit()
         waiting = [entry for queue in self._queues.values() for entry in queue]
         if waiting:
             log.warning("the outbox has stopped with %d unsent messages: %s", len(waiting), error)
@@ -142,7 +172,7 @@ class Outbox:
         self._store.write(entry.key, text)
         self._enter(entry)
         self._changed(unsent, None)
-        return AsyncDelivery(entry)
+        return AsyncDelivery(entry, self._removals)
 
     def _enter(self, entry: _Entry) -> None:
         unsent = entry.unsent
@@ -170,6 +200,8 @@ class Outbox:
                 continue
             self._record(queue.popleft(), outcome)
         del self._queues[conv], self._tasks[conv]
+        if not self._queues:
+            self._removals.commit()
 
     async def _deliver(self, unsent: UnsentMessage) -> Ack:
         def check_age() -> None:
@@ -184,7 +216,7 @@ class Outbox:
         try:
             if isinstance(outcome, Ack):
                 del self._entries[entry.unsent.id]
-                self._store.delete(entry.key)
+                self._removals.add(entry.key)
             else:
                 log.warning("a message to %s was rejected: %s", entry.unsent.conv, outcome)
                 entry.unsent = structs.replace(entry.unsent, error=outcome.problem)

@@ -2,14 +2,17 @@
 
 import asyncio
 import atexit
+import itertools
 import os
 import sqlite3
 import threading
+from collections.abc import Iterable
 from contextlib import closing, suppress
 from pathlib import Path
 from typing import Protocol
 
 _OPEN_SECONDS = 1
+_PARAMETERS_MAX = 999  # of a statement, before SQLite 3.32
 
 
 class Store(Protocol):
@@ -71,22 +74,28 @@ class FileStore:
 
     def _execute(self, statement: str, *values: str) -> list[str]:
         with _lock:
+            if self not in _open:
+                _open[self] = self._connect(), threading.Timer(_OPEN_SECONDS, rest, [self])
+            database, timer = _open[self]
             try:
-                return [row[0] for row in self._database().execute(statement, values)]
+                return [row[0] for row in database.execute(statement, values)]
             finally:
-                if not _is_on_event_loop():  # only a client's calls come in bursts
+                if not _is_on_event_loop():  # only a client's calls come in bursts, and a program that is about to fork needs no thread
                     rest(self)
+                elif timer.ident is None:
+                    timer.daemon = True
+                    timer.start()
 
-    def _database(self) -> sqlite3.Connection:
-        if self not in _open:
-            database = sqlite3.connect(self._path, autocommit=True, check_same_thread=False)
-            timer = threading.Timer(_OPEN_SECONDS, rest, [self])
-            timer.daemon = True
-            _open[self] = database, timer
-            timer.start()
+    def _connect(self) -> sqlite3.Connection:
+        database = sqlite3.connect(self._path, autocommit=True, check_same_thread=False)
+        try:
             database.execute("PRAGMA synchronous = FULL")
             database.execute("PRAGMA secure_delete = ON")  # sent messages and ended sessions must leave the file
-        return _open[self][0]
+            database.execute("PRAGMA wal_autocheckpoint = 24")  # syncing a log that is overwritten costs less than syncing one that grows
+        except BaseException:
+            database.close()
+            raise
+        return database
 
 
 # A FileStore is open for a second at a time. So it needs no closing, and its write-ahead log does not keep deleted values for longer.
@@ -145,3 +154,15 @@ class Namespace:
 
     def keys(self, prefix: str) -> list[str]:
         return [key.removeprefix(self._prefix) for key in self._store.keys(self._prefix + prefix)]
+
+
+def delete_all(store: Store, keys: Iterable[str]) -> None:
+    """Deletes keys with as few syncs as the store allows."""
+    if isinstance(store, Namespace):
+        delete_all(store._store, [store._prefix + key for key in keys])
+    elif type(store) is FileStore:  # a subclass may have its own `delete`
+        for batch in itertools.batched(keys, _PARAMETERS_MAX, strict=False):
+            store._execute(f"DELETE FROM store WHERE key IN ({','.join('?' * len(batch))})", *batch)
+    else:
+        for key in keys:
+            store.delete(key)
