@@ -53,9 +53,12 @@ def test_an_open_client_does_not_delay_the_exit_after_ctrl_c() -> None:
 chat = chatnode.ChatClient(os.environ["CHATNODE_URL"], threading.Event().wait, user="bot")
 chat.conversations()
 chat.send("tea", "hello")
+print("sent", flush=True)
 raise KeyboardInterrupt
 """
     with python(program) as script:
+        assert script.stdout
+        assert script.stdout.readline() == "sent\n"  # the time limit is for the exit, and a busy machine starts slowly
         assert script.communicate(timeout=25)[1].endswith("the outbox has stopped with 1 unsent messages: canceled: the client is closed\n")
 
 
