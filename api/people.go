@@ -20,7 +20,7 @@ import (
 const (
 	profilesMax    = 100 // per request
 	membersDefault = 60
-	membersMax     = 500
+	membersMax     = chat.ChannelMembersMax // sorting by name reads all members, however short the page is
 	foundDefault   = 20
 )
 

@@ -93,7 +93,7 @@ type MemberQuery struct {
 	Conv   chat.ConvID // the conversation whose members to list
 	Text   string      // search words; empty matches all members
 	Offset int         // number of matches to skip
-	Limit  int         // maximum results, up to 500; 0 means 60
+	Limit  int         // maximum results, up to 10,000; 0 means 60. A large channel returns at most 500.
 	Page   string      // [FoundMembers.Next] from the previous page; unlike Offset, it is not affected by members who join or leave
 }
 

@@ -112,3 +112,35 @@ func TestSearchInLargeChannel(t *testing.T) {
 		t.Errorf("a former member finds %v, %v, want not_found", found, err)
 	}
 }
+
+// One request returns all members of a channel that is sorted by name. A large channel returns shorter pages, which read each member once.
+func TestAllMembersAreReadOnce(t *testing.T) {
+	const members = 1200
+	h := open(t, account.Open)
+	h.apply(conv.Create{Conv: "all", Kind: chat.Channel, Creator: "ann", Device: "d", ClientID: newID()})
+	for i := 1; i < members; i += chat.MembersPerCommand {
+		users := make([]chat.UserID, min(chat.MembersPerCommand, members-i))
+		for j := range users {
+			users[j] = chat.UserID(fmt.Sprint("m", i+j))
+		}
+		h.apply(fsmtest.Change("all", "ann", newID(), chat.Writer, users...))
+	}
+	list := func(wantPages, rowsPerMember int) {
+		t.Helper()
+		pages, before, seen := 0, h.store.RowsRead(), map[chat.UserID]bool{}
+		for q := (account.MemberSearch{Conv: "all", Limit: chat.ChannelMembersMax}); pages == 0 || q.Page != ""; pages++ {
+			page := h.memberPage(q)
+			for _, m := range page.Members {
+				seen[m.User] = true
+			}
+			q.Page = page.Next
+		}
+		if read := h.store.RowsRead() - before; len(seen) != members || pages != wantPages || read > rowsPerMember*members {
+			t.Errorf("%d pages have %d members and read %d rows, want %d pages with %d", pages, len(seen), read, wantPages, members)
+		}
+	}
+	h.memberPage(account.MemberSearch{Conv: "all", Limit: 1}) // caches the names
+	list(1, 2)
+	h.enlarge("all", 0)
+	list(3, 5) // short pages read the current names and accounts
+}

@@ -35,7 +35,7 @@ export declare class Conversations {
     delete(conv: string): Promise<Ack>;
     /** Yields every conversation of the cluster, in no particular order. `data` selects them as in an inbox filter. */
     list(filter?: Pick<InboxFilter, "data">): AsyncGenerator<ListedConversation>;
-    /** Returns a page of the members whose name or ID contains `text`. `limit` is 60 by default, and at most 500. `page` is the previous page's `next`. */
+    /** Returns a page of the members whose name or ID contains `text`. `limit` is 60 by default, and at most 10,000. `page` is the previous page's `next`. */
     members(conv: string, { text, offset, limit, page }?: {
         text?: string;
         offset?: number;

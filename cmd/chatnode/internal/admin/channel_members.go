@@ -35,8 +35,28 @@ type channelMember struct {
 	Disabled bool        `json:"disabled,omitempty"`
 }
 
+// allMembers asks for long pages, because the server reads all members for each page that it sorts by name.
+func allMembers(ctx context.Context, c *backend.Client, conv string) ([]channelMember, error) {
+	const olderLimit = "500" // the most that a node of 0.9.0 accepts
+	all, query := []channelMember{}, url.Values{"limit": {strconv.Itoa(chat.ChannelMembersMax)}}
+	for {
+		var page struct {
+			Members []channelMember
+			Next    string
+		}
+		err := c.Do(ctx, backend.Request{Path: membersPath(conv), Query: query}, &page)
+		if chat.CodeOf(err) == chat.Invalid && query.Get("limit") != olderLimit {
+			query.Set("limit", olderLimit)
+			continue
+		}
+		if all = append(all, page.Members...); err != nil || page.Next == "" {
+			return all, err
+		}
+		query.Set("page", page.Next)
+	}
+}
+
 func (a *app) channelMembersCommand() *cobra.Command {
-	const perRequest = 500
 	var asJSON bool
 	cmd := &cobra.Command{
 		Use:     "members CHANNEL",
@@ -50,14 +70,9 @@ func (a *app) channelMembersCommand() *cobra.Command {
 		if err != nil {
 			return err
 		}
-		all := []channelMember{}
-		for more := true; more; {
-			var page struct{ Members []channelMember }
-			query := url.Values{"offset": {strconv.Itoa(len(all))}, "limit": {strconv.Itoa(perRequest)}}
-			if err := application.Do(ctx, backend.Request{Path: membersPath(args[0]), Query: query}, &page); err != nil {
-				return err
-			}
-			all, more = append(all, page.Members...), len(page.Members) == perRequest
+		all, err := allMembers(ctx, application, args[0])
+		if err != nil {
+			return err
 		}
 		if asJSON {
 			return cli.WriteJSON(a.Stdout, all)
