@@ -1,6 +1,7 @@
 package conv_test
 
 import (
+	"errors"
 	"fmt"
 	"math"
 	"math/rand/v2"
@@ -177,36 +178,101 @@ func (l listed) List(group uint32, user chat.UserID) (*reads.List, error) {
 	return reads.ReadList(l.s.log.Store, group, user)
 }
 
-// Random messages, replies to old threads and to replies, deletions and reads in three conversations. Pages of any size have the order that
-// the follower rows and the notes of all messages give.
+// Random messages, replies to old threads and to replies, deletions and reads in three conversations. One was imported with old and equal
+// times, the index is completed meanwhile, history expires, and a clock that was ahead gives many replies the same future time. Pages of any
+// size have the order that the follower rows and the notes of all messages give.
 func TestThreadPagesMatchAllThreadsSorted(t *testing.T) {
-	s, random := newScene(t, fsm.Level9), rand.New(rand.NewPCG(1, 2))
-	convs, users := []chat.ConvID{"g", "h", "i"}, []chat.UserID{"ann", "bob", "cy"}
-	for _, s.in = range convs[1:] {
-		s.ok(fsmtest.Group(s.in, "ann", s.id()))
-		s.role(chat.Writer, "bob", "cy")
+	for seed := range uint64(2) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			s := &threadScene{scene: newScene(t, fsm.Level4), random: rand.New(rand.NewPCG(seed, 2)), sent: map[chat.ConvID][]chat.Seq{}}
+			s.in = "h"
+			s.ok(fsmtest.Group(s.in, "ann", s.id()))
+			s.role(chat.Writer, "bob", "cy")
+			s.importThreads("old")
+			s.talk(300)
+			s.ok(fsm.RaiseLevel{To: fsm.Level9})
+			for s.talk(50); s.backfillDue(); s.talk(50) {
+				s.ok(conv.BackfillAuthors{})
+			}
+			s.talk(400)
+			s.comparePages()
+
+			s.in = "g"
+			expired := s.sent[s.in][:len(s.sent[s.in])/4]
+			s.ok(s.alter(chat.AlterRetention, chat.Settings{RetentionMS: 1000}))
+			s.n += 2000
+			for some := range slices.Chunk(expired, 20) {
+				s.ok(conv.Trim{Conv: s.in, UpTo: some[len(some)-1]})
+			}
+			s.sent[s.in] = s.sent[s.in][len(expired):]
+			s.talk(200)
+			s.comparePages()
+
+			for _, id := range threadConvs[:2] {
+				s.log.Must(t, now+48*3600_000, fsmtest.Send(id, "ann", s.id(), "from a clock that is ahead"))
+			}
+			s.talk(300)
+			s.comparePages()
+		})
 	}
-	sent := map[chat.ConvID][]chat.Seq{}
-	for range 1500 {
-		s.in = convs[random.IntN(3)*random.IntN(2)]
-		user, own := users[random.IntN(3)], sent[s.in]
-		if len(own) == 0 || random.IntN(3) == 0 {
-			sent[s.in] = append(own, s.say(user, 0))
+}
+
+var (
+	threadConvs = []chat.ConvID{"g", "h", "old"}
+	threadUsers = []chat.UserID{"ann", "bob", "cy"}
+)
+
+type threadScene struct {
+	*scene
+	random *rand.Rand
+	sent   map[chat.ConvID][]chat.Seq // the messages that are neither deleted nor expired
+}
+
+func (s *threadScene) importThreads(id chat.ConvID) {
+	members := []chat.Change{{User: "ann", Role: chat.Owner}, {User: "bob", Role: chat.Writer}, {User: "cy", Role: chat.Writer}}
+	entries := []conv.ImportEntry{
+		{Op: conv.ImportCreate, TimeMS: 1, Sender: "ann", Kind: chat.Channel, Text: "Old"}, {Op: conv.ImportMembers, TimeMS: 1, Sender: "ann", Changes: members},
+	}
+	for i := range 200 {
+		e := conv.ImportEntry{Op: conv.ImportMessage, TimeMS: int64(1000 + i/20), Sender: threadUsers[s.random.IntN(3)], Text: "old"}
+		if i%2 == 1 {
+			e.Target, e.ThreadOnly = s.sent[id][s.random.IntN(i)], s.random.IntN(2) == 0
+		}
+		entries = append(entries, e)
+		s.sent[id] = append(s.sent[id], chat.Seq(len(entries)))
+	}
+	s.in = id
+	s.importBatch("a", 0, true, entries...)
+}
+
+func (s *threadScene) talk(steps int) {
+	for range steps {
+		s.in = threadConvs[s.random.IntN(3)*s.random.IntN(2)]
+		user, own := threadUsers[s.random.IntN(3)], s.sent[s.in]
+		if len(own) == 0 || s.random.IntN(3) == 0 {
+			s.sent[s.in] = append(own, s.say(user, 0))
 			continue
 		}
-		switch i := random.IntN(len(own)); random.IntN(8) {
+		switch i := s.random.IntN(len(own)); s.random.IntN(9) {
 		case 0:
 			s.ok(s.act("ann", chat.Redact, own[i], ""))
-			sent[s.in] = slices.Delete(own, i, i+1)
+			s.sent[s.in] = slices.Delete(own, i, i+1)
 		case 1, 2:
 			s.ok(conv.MarkThread{Conv: s.in, User: user, Target: own[i], Read: rows.End})
-		case 3, 4:
-			sent[s.in] = append(own, s.say(user, own[i]))
+		case 3:
+			s.ok(conv.Follow{Conv: s.in, User: user, Target: own[i], Stop: s.random.IntN(2) == 0})
+		case 4, 5:
+			s.sent[s.in] = append(own, s.say(user, own[i]))
 		default:
-			sent[s.in] = append(own, s.answer(user, own[i]))
+			s.sent[s.in] = append(own, s.answer(user, own[i]))
 		}
 	}
-	for _, user := range users {
+}
+
+func (s *threadScene) comparePages() {
+	s.Helper()
+	for _, user := range threadUsers {
+		want := s.sortedThreads(user)
 		for _, limit := range []int{1, 7, 1000} {
 			var got []reads.ThreadPlace
 			for after, more := (reads.ThreadPlace{}), true; more; {
@@ -218,37 +284,47 @@ func TestThreadPagesMatchAllThreadsSorted(t *testing.T) {
 				}
 				more = len(page) == limit
 			}
-			s.equal("the pages are sorted", slices.IsSortedFunc(got, reads.ThreadPlace.Compare), true)
-			for _, s.in = range convs {
-				var threads []chat.Seq
-				for _, place := range got {
-					if place.Conv == s.in {
-						threads = append(threads, place.Thread)
-					}
-				}
-				s.equal(fmt.Sprint("the threads of ", user, " in ", s.in), slices.Sorted(slices.Values(threads)), s.answeredAndFollowed(user))
-			}
+			s.equal(fmt.Sprint("the threads of ", user, " in pages of ", limit), got, want)
 		}
 	}
 }
 
-// answeredAndFollowed returns the threads with replies for which a user has a follower row.
-func (s *scene) answeredAndFollowed(user chat.UserID) (threads []chat.Seq) {
-	p := rows.PrefixOf(group, s.in)
-	keys, err := rows.Keys(s.log.Store, p.Key(nil, rows.KindFollower), p.Key(nil, rows.KindFollower+1), math.MaxInt)
-	s.equal("the error", err, nil)
-	for _, key := range keys {
-		if thread, follower, _ := rows.FollowerOf(key); follower == user {
-			note, err := rows.ReadNote(s.log.Store, &p, thread)
-			s.equal("the error", err, nil)
-			if note.Replies > 0 {
-				threads = append(threads, thread)
+// sortedThreads examines every message, without the index.
+func (s *threadScene) sortedThreads(user chat.UserID) (all []reads.ThreadPlace) {
+	r := s.log.Store
+	list, err := reads.ReadList(r, group, user)
+	s.equal("the error of the list", err, nil)
+	for _, row := range list.Items() {
+		s.in = row.Conv
+		p, sent := rows.PrefixOf(group, s.in), s.sent[s.in]
+		for thread := range sent[len(sent)-1] {
+			b := rows.Behind{Thread: thread}
+			var unread rows.UnreadReplies
+			var errs [6]error
+			var behind, caughtUp bool
+			if behind, errs[0] = rows.Get(r, rows.BehindKey(&p, thread, user), &b); behind {
+				unread, errs[1] = b.Unread(r, &p, user, row.Progress())
+			}
+			var replies []chat.Seq
+			if replies, errs[2] = rows.Answers(r, &p, thread, 0, false, math.MaxInt); !slices.ContainsFunc(replies, s.stands) {
+				continue
+			}
+			var note rows.Note
+			var implicit []chat.UserID
+			note, errs[3] = rows.ReadNote(r, &p, thread)
+			implicit, errs[4] = rows.ImplicitFollowers(r, &p, s.in, thread)
+			_, caughtUp, errs[5] = r.Get(rows.CaughtUpKey(&p, thread, user))
+			s.equal("the error", errors.Join(errs[:]...), nil)
+			if behind || caughtUp || slices.Contains(implicit, user) {
+				all = append(all, reads.ThreadPlace{Unread: s.stands(unread.Newest.Seq), TimeMS: note.RepliedMS, Conv: s.in, Thread: thread})
 			}
 		}
 	}
-	slices.Sort(threads)
-	return threads
+	slices.SortFunc(all, reads.ThreadPlace.Compare)
+	return all
 }
+
+func (s *threadScene) stands(seq chat.Seq) bool { return slices.Contains(s.sent[s.in], seq) }
 
 // checkFollowed compares a user's list with the model's unread replies, on which the conversation list is based too.
 func checkFollowed(t *testing.T, model *fsmtest.Model, r *replica, user chat.UserID) {
