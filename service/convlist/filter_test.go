@@ -6,11 +6,15 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/service/convlist"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
+	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -162,3 +166,42 @@ func TestFilterFindsFewAmongThousands(t *testing.T) {
 		t.Errorf("a block sends %d rows, want the matching one without its text, and at most two excluded ones", len(list))
 	}
 }
+
+// A sync token belongs to one name, and a renamed conversation leaves the list. A cluster below level 10 rejects the new conditions.
+func TestSearchingFollowsRenamesAndLevels(t *testing.T) {
+	t.Parallel()
+	in := newInbox(t)
+	in.live.Close()
+	in.Must(t, conv.Create{Conv: "c", Kind: chat.Channel, Title: "Tea", Creator: "bob", Device: "d", ClientID: in.id()})
+	fetch := func(b convlist.Backend, filter wire.FeedFilter, token string) (*wire.Reply, error) {
+		return convlist.Fetch(t.Context(), b, &auth.Principal{User: "bob"}, &wire.FeedRequest{Filter: &filter, Token: token})
+	}
+	want := func(filter wire.FeedFilter, token string, excluded ...bool) string {
+		t.Helper()
+		reply, err := fetch(in.Cluster, filter, token)
+		if err != nil || !slices.EqualFunc(reply.Feed.Rows, excluded, func(row wire.FeedRow, is bool) bool { return row.Excluded == is }) {
+			t.Fatalf("%+v gives %+v, %v, want rows with excluded %v", filter, reply, err, excluded)
+		}
+		return reply.Feed.Token
+	}
+	want(wire.FeedFilter{Name: "tea"}, want(wire.FeedFilter{Name: "coffee"}, ""), false)
+	token := want(wire.FeedFilter{Name: "tea"}, want(wire.FeedFilter{Name: "tea", ChannelArchived: true}, ""), false)
+	want(wire.FeedFilter{Name: "tea"}, token)
+	in.Must(t, conv.Alter{Conv: "c", Actor: "bob", Device: "d", ClientID: in.id(), Fields: chat.AlterTitle, Settings: chat.Settings{Title: "Coffee"}})
+	want(wire.FeedFilter{Name: "tea"}, token, true)
+
+	older := *in.Map()
+	older.Level = uint32(fsm.Level9)
+	for _, filter := range []wire.FeedFilter{{Name: "tea"}, {ChannelArchived: true}, {Unread: true}} {
+		if _, err := fetch(withMap{in.Cluster, &older}, filter, ""); (chat.CodeOf(err) == chat.Invalid) != filter.Searches() {
+			t.Errorf("at level 9, %+v gives the error %v", filter, err)
+		}
+	}
+}
+
+type withMap struct {
+	convlist.Backend
+	m *shard.Map
+}
+
+func (b withMap) Map() *shard.Map { return b.m }
