@@ -253,7 +253,8 @@ func (s *threadScene) talk(steps int) {
 			s.sent[s.in] = append(own, s.say(user, 0))
 			continue
 		}
-		switch i := s.random.IntN(len(own)); s.random.IntN(9) {
+		i := s.random.IntN(len(own))
+		switch s.random.IntN(9) {
 		case 0:
 			s.ok(s.act("ann", chat.Redact, own[i], ""))
 			s.sent[s.in] = slices.Delete(own, i, i+1)

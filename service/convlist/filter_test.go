@@ -90,7 +90,8 @@ func TestSearchingTakesOneRequest(t *testing.T) {
 		for _, row := range f.Rows {
 			got = append(got, row.Conv)
 		}
-		if slices.Sort(got); !slices.Equal(got, ids) || f.Before != "" {
+		slices.Sort(got)
+		if !slices.Equal(got, ids) || f.Before != "" {
 			t.Errorf("%+v selects %q with the cursor %q, want %q on one page", filter, got, f.Before, ids)
 		}
 	}

@@ -17,7 +17,7 @@ var impure = []string{"shard/raftgroup", "shard/router", "shard/leaderjob", "sha
 // harmless is all that a pure package may import of the standard library. Not
 // in it, on purpose: net, os, math/rand, hash/maphash, log/slog, sync, context.
 var harmless = []string{
-	"bytes", "cmp", "crypto/sha256", "crypto/subtle", "encoding", "encoding/base64", "encoding/binary",
+	"bytes", "cmp", "container/heap", "crypto/sha256", "crypto/subtle", "encoding", "encoding/base64", "encoding/binary",
 	"encoding/hex", "encoding/json", "errors", "fmt", "hash", "hash/crc32", "iter", "maps", "math", "math/big",
 	"math/bits", "slices", "sort", "strconv", "strings", "time", "unicode", "unicode/utf16", "unicode/utf8", "unsafe", "io",
 }

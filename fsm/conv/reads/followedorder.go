@@ -145,7 +145,8 @@ func (o *threadOrder) walk(s *threadSearch) (err error) {
 	rest := threadCandidate{ThreadPlace: ThreadPlace{Unread: o.unread}, search: s}
 	first := s.unwalked - min(s.unwalked, threadsStep) + 1
 	err = rows.ScanEntries(o.r, s.prefix, first, s.unwalked, true, func(e *rows.Stored) (bool, error) {
-		if rest.TimeMS = e.TimeMS; e.Type == chat.Message && e.Target != 0 {
+		rest.TimeMS = e.TimeMS
+		if e.Type == chat.Message && e.Target != 0 {
 			targets = append(targets, e.Target)
 		}
 		return true, nil

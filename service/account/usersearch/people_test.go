@@ -222,7 +222,8 @@ func TestShortSearchInAWideCircle(t *testing.T) {
 		o, q := newOffice(t), Query{Text: text, Limit: 8}
 		for i := range people {
 			u := chat.UserID(fmt.Sprint("u", i))
-			if o.name(u, fmt.Sprint("Ann ", i)); i%2 == 0 {
+			o.name(u, fmt.Sprint("Ann ", i))
+			if i%2 == 0 {
 				q.Circle = append(q.Circle, fsm.KeyOfUser(u))
 			}
 		}

@@ -49,7 +49,8 @@ func allMembers(ctx context.Context, c *backend.Client, conv string) ([]channelM
 			query.Set("limit", olderLimit)
 			continue
 		}
-		if all = append(all, page.Members...); err != nil || page.Next == "" {
+		all = append(all, page.Members...)
+		if err != nil || page.Next == "" {
 			return all, err
 		}
 		query.Set("page", page.Next)
