@@ -73,7 +73,8 @@ func Answer(dst []byte, r fsm.Reader, g shard.GroupID, req []byte) ([]byte, erro
 				summary.Unread += q.wanted(row)
 			}
 		}
-		if summary.Blocked = page.Blocked; !page.More {
+		summary.Blocked = page.Blocked
+		if !page.More {
 			break
 		}
 		list.Before = page.Rows[len(page.Rows)-1].Place()
