@@ -111,7 +111,11 @@ func TestWork(t *testing.T) {
 	// Lazy parts and further icons follow the messages, on a busy machine before now. TestBudget of package web bounds the rest.
 	loaded = slices.DeleteFunc(loaded, regexp.MustCompile(`/lazy/|/lazy\.css$|/icon-unread\.svg$|/icons/`).MatchString)
 	// Settings and counts are read again when the connection opens and by the first poll, so the number of repetitions depends on timing.
-	distinct := len(slices.Compact(slices.Sorted(slices.Values(loaded))))
+	// On a busy machine, the two profiles are due again as well.
+	addresses := slices.DeleteFunc(slices.Sorted(slices.Values(loaded)), func(address string) bool {
+		return strings.Contains(address, "/v1/users?ids=") && slices.Contains(loaded, n.URL()+"/v1/users/mei")
+	})
+	distinct := len(slices.Compact(addresses))
 	if distinct > 14 || len(loaded)-distinct > 10 {
 		t.Errorf("one conversation takes %d requests to %d addresses, want at most 14 addresses and 10 repetitions: %q", len(loaded), distinct, loaded)
 	}
