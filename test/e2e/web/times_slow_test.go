@@ -10,10 +10,40 @@ import (
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/cdproto/input"
 	"github.com/chromedp/cdproto/performance"
+	"github.com/chromedp/chromedp"
 )
 
-// afterPaintJS resolves when the page has painted a frame and is idle.
-const afterPaintJS = `new Promise((done) => requestAnimationFrame(() => requestIdleCallback(() => done(true))))`
+// afterPaintJS resolves when the page has painted three frames and is idle.
+const afterPaintJS = `(async () => {
+  for (let i = 0; i < 3; i++) await new Promise(requestAnimationFrame);
+  return new Promise((done) => requestIdleCallback(() => done(true)));
+})()`
+
+// verifiedJS resolves when the history is verified. It does not poll, because that would be measured too.
+const verifiedJS = `new Promise((done) => {
+  const look = () => document.querySelector('[data-history="verified"]') && done(!observer.disconnect());
+  const observer = new MutationObserver(look);
+  observer.observe(document.body, { subtree: true, childList: true, attributeFilter: ["data-history"] });
+  look();
+})`
+
+// timeToShowJS opens the long conversation, and resolves to the milliseconds until its messages are painted.
+const timeToShowJS = `(async () => {
+  const start = performance.now();
+  document.querySelector('.conv[href$="orders"]').click();
+  do await new Promise(requestAnimationFrame);
+  while (!document.querySelector(".log .msg")?.textContent.includes("order"));
+  await scheduler.postTask(() => {}, { priority: "user-blocking" });
+  return performance.now() - start;
+})()`
+
+// scrollBackJS scrolls up by 1,000 messages.
+const scrollBackJS = `(async () => {
+  const log = document.querySelector(".log");
+  const top = () => Number(log.querySelector("li[data-seq]").dataset.seq);
+  for (const end = top() - 1000; top() > end; await new Promise(requestAnimationFrame)) log.scrollTop = 0;
+  return true;
+})()`
 
 // TestTimesOnSlowDevice measures the main thread's CPU time for everyday actions, with the CPU throttled four times.
 func TestTimesOnSlowDevice(t *testing.T) {
@@ -24,36 +54,55 @@ func TestTimesOnSlowDevice(t *testing.T) {
 	post(t, c, n, "ann", "/v1/conversations/d~ann~bob/messages", id(1), map[string]any{"to": "bob", "text": "Tea?"})
 	fill(t, c, 2_000)
 	call[string](ann, "says", ".conv", "999+")
-	verified := func() { ann.once("the verification", `document.querySelector('[data-history="verified"]')`) }
+	verified := func() { run[bool](ann, verifiedJS) }
 	show := func(conv string) {
 		run[any](ann, `document.querySelector('.conv[href$="`+conv+`"]').click()`)
 		verified()
+	}
+	threadTime := func() float64 {
+		run[bool](ann, afterPaintJS)
+		return duration(ann, "ThreadTime")
+	}
+	costOf := func(action func()) float64 {
+		before := threadTime()
+		action()
+		return threadTime() - before
 	}
 	show("orders")
 	command(ann, performance.Enable, performance.EnableParams{TimeDomain: "threadTicks"})
 	command(ann, emulation.SetCPUThrottlingRate, emulation.SetCPUThrottlingRateParams{Rate: 4})
 
 	run[any](ann, `document.querySelector(".composer textarea").focus()`)
-	logCost(ann, "a keystroke", 31, func() {}, func() { writer{person: ann}.stroke(input.DispatchKeyEventParams{Key: "a", Code: "KeyA", Text: "a"}) })
-	logCost(ann, "switching back", 7, func() { show("bob") }, func() { show("orders") })
-	logCost(ann, "a warm start", 5, func() { ann.visit(n.URL() + "/healthz") }, func() {
-		ann.visit(n.URL() + "/c/orders")
-		verified()
+	logMedian(t, "a keystroke", 21, func() float64 {
+		return costOf(func() { writer{person: ann}.stroke(input.DispatchKeyEventParams{Key: "a", Code: "KeyA", Text: "a"}) })
 	})
+	var waits []float64
+	logMedian(t, "switching back", 5, func() float64 {
+		show("bob")
+		return costOf(func() {
+			waits = append(waits, run[float64](ann, timeToShowJS))
+			verified()
+		})
+	})
+	slices.Sort(waits)
+	t.Logf("%-16s %6.0f ms pass in the median until the messages are painted", "", waits[len(waits)/2])
+	logMedian(t, "a warm start", 3, func() float64 {
+		if err := chromedp.Do(ann.ctx, chromedp.Navigate(n.URL()+"/c/orders")); err != nil { // without the test's driver
+			t.Fatal(err)
+		}
+		verified()
+		return threadTime() // each document counts from 0
+	})
+	logMedian(t, "scrolling back", 1, func() float64 { return costOf(func() { run[bool](ann, scrollBackJS) }) })
 }
 
-// logCost logs the median CPU time of an action. Each turn begins with prepare, which is not measured.
-func logCost(p *person, name string, turns int, prepare, action func()) {
-	p.t.Helper()
-	var costs []float64
-	for range turns {
-		prepare()
-		run[bool](p, afterPaintJS)
-		before := duration(p, "ThreadTime")
-		action()
-		run[bool](p, afterPaintJS)
-		costs = append(costs, duration(p, "ThreadTime")-before)
+// logMedian logs the median of the CPU times that measure returns.
+func logMedian(t *testing.T, name string, turns int, measure func() float64) {
+	t.Helper()
+	costs := make([]float64, turns)
+	for i := range costs {
+		costs[i] = measure()
 	}
 	slices.Sort(costs)
-	p.t.Logf("%-16s %6.1f ms of CPU time in the median, %.1f to %.1f", name, costs[turns/2], costs[0], costs[turns-1])
+	t.Logf("%-16s %6.0f ms of CPU time in the median, %.0f to %.0f", name, costs[turns/2], costs[0], costs[turns-1])
 }
