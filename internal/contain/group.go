@@ -77,7 +77,11 @@ func (g *Group) SetLimit(n int) { g.parts().SetLimit(n) }
 // Go calls part in a new goroutine.
 func (g *Group) Go(part func() error) {
 	g.parts().Go(func() (err error) {
-		err = errPanicked // unless part returns
+		defer func() {
+			if g.relay.first.Load() != nil {
+				err = errPanicked
+			}
+		}()
 		defer g.relay.catch()
 		return part()
 	})

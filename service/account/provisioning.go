@@ -29,11 +29,14 @@ type Provisioning struct {
 	invitations invitationLimits
 
 	mayRemoveLastAdmin bool
-	firstIsTaken       atomic.Bool // no further account can be the first; see [Provisioning.adminIfFirst]
+	firstIsTaken       *atomic.Bool // no further account can be the first; see [Provisioning.adminIfFirst]
 }
 
 func newProvisioning(b backend, access *Access, signIn *SignIn, directory *Directory, mail *Mail, passwords *auth.Passwords) *Provisioning {
-	return &Provisioning{backend: b, access: access, signIn: signIn, directory: directory, mail: mail, passwords: passwords, invitations: newInvitationLimits()}
+	return &Provisioning{
+		backend: b, access: access, signIn: signIn, directory: directory, mail: mail, passwords: passwords, invitations: newInvitationLimits(),
+		firstIsTaken: new(atomic.Bool),
+	}
 }
 
 // Add creates an account on behalf of an operator. It rejects a name that has an account or is reserved for tokens, because its owner may be

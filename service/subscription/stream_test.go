@@ -1,7 +1,6 @@
 package subscription_test
 
 import (
-	"cmp"
 	"errors"
 	"strings"
 	"testing"
@@ -127,7 +126,10 @@ func TestAccessDoesNotWaitForMemory(t *testing.T) {
 		}
 		synctest.Wait()
 		c.Members(t, "r", 11, chat.NoRole, "bob")
-		if err := cmp.Or(check(), check(), check()); !errors.Is(err, subscription.ErrRemoved) {
+		for i := 0; i < 3 && err == nil; i++ { // a check may only start a read
+			err = check()
+		}
+		if !errors.Is(err, subscription.ErrRemoved) {
 			t.Errorf("after the removal, the check returns %v", err)
 		}
 	})

@@ -77,7 +77,10 @@ func (c *Listed) canMatch(f *wire.FeedFilter) bool {
 }
 
 func (c *Listed) hasState(f *wire.FeedFilter) bool {
-	return (!f.Unread || c.showsUnread()) && (!f.ChannelArchived || c.ChannelArchived)
+	if f.ChannelArchived && !c.ChannelArchived {
+		return false
+	}
+	return !f.Unread || c.showsUnread()
 }
 
 // mayBeNamed reports whether a lowercase text may be part of the conversation's name. The names of members are in other Raft groups.
