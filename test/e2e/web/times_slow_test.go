@@ -32,7 +32,7 @@ const timeToShowJS = `(async () => {
   const start = performance.now();
   document.querySelector('.conv[href$="orders"]').click();
   do await new Promise(requestAnimationFrame);
-  while (!document.querySelector(".log .msg")?.textContent.includes("order"));
+  while (!driver.all(".log .msg", "order").length); // a check of visibility would force a layout
   await scheduler.postTask(() => {}, { priority: "user-blocking" });
   return performance.now() - start;
 })()`
