@@ -139,7 +139,7 @@ var otherFields = map[string]string{
 		POST changes: cursor slots wait
 		POST previews: url
 		frame preview: url
-		frame feed: before filter.convs filter.data token
+		frame feed: before filter.convs filter.data filter.name token
 		frame reactions: before text
 		frame search: before languages text zone
 		frame watch: users`,

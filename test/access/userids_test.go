@@ -34,7 +34,7 @@ var otherStrings = map[string]string{
 		POST conversations/{conv}/email to,
 		POST admin/transfer to, POST admin/scim/map group, POST admin/scim/unmap group, POST /hooks/{conv}/{secret} username,
 		GET channels ?q, GET admin/channels ?q, GET admin/scim/groups ?q`,
-	"text that is matched against names":                       `GET people ?q, GET conversations/{conv}/members ?q`,
+	"text that is matched against names":                       `GET people ?q, GET conversations/{conv}/members ?q, GET feed ?name`,
 	"a cursor from the previous response":                      `GET contacts ?after, GET conversations/{conv}/restrictions ?after, GET admin/users/import ?after`,
 	"the server ignores it":                                    `POST scheduled failure.args.user, PUT scheduled/{id} failure.args.user`,
 	"it is resolved like any mention when the message is sent": `POST scheduled mentions, PUT scheduled/{id} mentions`,
