@@ -145,7 +145,7 @@ func (u *mixedUser) enter(ctx context.Context) {
 	known, shown := max(r.head, r.have), r.shown
 	u.mu.Unlock()
 	if shown == 0 || shown < known {
-		u.receiveLatest(ctx, c, r, u.readNewest(ctx, c, r, known))
+		u.receiveLatest(ctx, c, r, u.history(ctx, c, client.Query{Conv: r.id, Limit: openEntries, Level: wire.Leader, Timeline: true}))
 	}
 	u.receive(r, nil)
 	u.mu.Lock()
@@ -224,19 +224,6 @@ func (u *mixedUser) updateList(ctx context.Context, c *client.Client) {
 			u.refresh(ctx, c, r)
 		}
 	}
-}
-
-// readNewest reads the latest entries from the nearest replica if that has reached the known position, and otherwise from the leader.
-func (u *mixedUser) readNewest(ctx context.Context, c *client.Client, r *room, known chat.Seq) []chat.Entry {
-	q := client.Query{Conv: r.id, Limit: openEntries, Level: wire.Stale, Timeline: true}
-	if known > 0 {
-		if page, err := c.History(ctx, q); err == nil && page.Head >= known {
-			u.p.actions[actHistory].Add(1)
-			return page.Entries
-		}
-	}
-	q.Level = wire.Leader
-	return u.history(ctx, c, q)
 }
 
 // verify requests what the web client needs to check that the first size entries extend the history that it saw last time. If the

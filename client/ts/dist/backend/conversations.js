@@ -35,7 +35,7 @@ export class Conversations {
             page = found.page;
         } while (page);
     }
-    /** Returns a page of the members whose name or ID contains `text`. `limit` is 60 by default, and at most 500. `page` is the previous page's `next`. */
+    /** Returns a page of the members whose name or ID contains `text`. `limit` is 60 by default, and at most 10,000. `page` is the previous page's `next`. */
     async members(conv, { text, offset, limit, page } = {}) {
         return this.api.request("GET", path `/v1/conversations/${conv}/members`, { query: { q: text, offset, limit, page } });
     }

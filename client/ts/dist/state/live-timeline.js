@@ -1,5 +1,5 @@
 import { asChatError, Rewound } from "../errors.js";
-import { fromLeader, fromReplica } from "../leader-read.js";
+import { fromLeader } from "../leader-read.js";
 import { isPrivate, showsOutside } from "../message.js";
 import { partnerOf } from "../names.js";
 import { idleTimer } from "../retry.js";
@@ -292,7 +292,7 @@ export class LiveTimeline extends Observable {
     /** Reads the newest page. It covers the messages on the screen, and waits briefly for the user's read position. */
     async readNewest(limit = this.pageSize + Math.min(this.pageSize, this.log.entries.length)) {
         const known = Math.max(this.row.head, this.log.high);
-        const page = await (known ? fromReplica : fromLeader)((level) => this.read({ limit, level }), ({ head }) => head >= known);
+        const page = await fromLeader((level) => this.read({ limit, level }), ({ head }) => head >= known);
         await new Promise((resolve) => {
             const done = () => {
                 clearTimeout(timer);

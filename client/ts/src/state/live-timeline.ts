@@ -1,6 +1,6 @@
 import type { Client, HistoryOptions } from "../client.js";
 import { asChatError, Rewound, type ChatError } from "../errors.js";
-import { fromLeader, fromReplica } from "../leader-read.js";
+import { fromLeader } from "../leader-read.js";
 import { isPrivate, showsOutside, type Outgoing } from "../message.js";
 import { partnerOf } from "../names.js";
 import type { Entry, FeedRow, Info } from "../protocol.js";
@@ -311,7 +311,7 @@ export class LiveTimeline extends Observable {
   /** Reads the newest page. It covers the messages on the screen, and waits briefly for the user's read position. */
   protected async readNewest(limit = this.pageSize + Math.min(this.pageSize, this.log.entries.length)): Promise<NotedPage> {
     const known = Math.max(this.row.head, this.log.high);
-    const page = await (known ? fromReplica : fromLeader)((level) => this.read({ limit, level }), ({ head }) => head >= known);
+    const page = await fromLeader((level) => this.read({ limit, level }), ({ head }) => head >= known);
     await new Promise<void>((resolve) => {
       const done = () => {
         clearTimeout(timer);
