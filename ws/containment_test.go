@@ -149,7 +149,7 @@ func TestUserLimit(t *testing.T) {
 	n.login("app", "second")
 }
 
-// Bob is at his limit when his phone changes networks. Its old connection, which the node still counts, does not lock it out.
+// A phone changes networks while its user is at the limit. Its old connection, which the node still counts, does not lock it out.
 func TestReplacementAtTheUserLimit(t *testing.T) {
 	users := connlimit.NewUsers(1)
 	n, _ := startLimited(t, ws.Deps{Users: users})

@@ -69,7 +69,7 @@ func (i *Identities) Add(file string) error {
 	return nil
 }
 
-// identityFault says why age rejects an identity file. The library's own error may quote a key.
+// identityFault returns the reason why age rejects an identity file. The library's own error may quote a key.
 func identityFault(content []byte) string {
 	number := 0
 	for line := range strings.Lines(string(content)) {

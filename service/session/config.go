@@ -91,6 +91,6 @@ type Transport interface {
 
 // Gate is a [Transport] that can reject an authenticated caller before the welcome frame.
 type Gate interface {
-	// Admit is told whether the connection replaces another of the same device.
+	// The argument replaces is true if the same device has another connection.
 	Admit(who *auth.Principal, replaces bool) error
 }

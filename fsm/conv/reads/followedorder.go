@@ -13,7 +13,7 @@ const (
 	threadsStep = 16     // the index rows, and the entries, that one step of a [threadSearch] reads
 )
 
-// threadCandidate is a position that a thread may have. Only its messages tell whether it is visible and unread, and those are read only
+// threadCandidate is a position that a thread may have. Only its messages show whether it is visible and unread, and those are read only
 // for one page. A thread with a [rows.Behind] row is therefore a candidate twice.
 type threadCandidate struct {
 	ThreadPlace

@@ -63,7 +63,7 @@ func readKeyFile(file string) ([]byte, error) {
 	return content, err
 }
 
-// explainPEM replaces the JWT library's error about a key, which is the same for every damage that copying does to a PEM text.
+// explainPEM replaces the JWT library's error about a key, which is the same for every damage that copying does to a PEM file.
 func explainPEM(key []byte, err error) error {
 	if block, _ := pem.Decode(key); block != nil {
 		return err
