@@ -105,7 +105,7 @@ run_tests() {
 }
 
 go_test() {
-	run_tests -tags e2e -vet=off -count=1 -p 3 -parallel 4 -timeout "${step_timeout:-30m}" "$@" # the linter runs go vet
+	run_tests -tags e2e -vet=off -count=1 -p 3 -parallel 4 -timeout "${step_timeout:-60m}" "$@" # the linter runs go vet
 }
 
 race_test() {
@@ -264,7 +264,6 @@ system() {
 
 extended() {
 	local tests web_tests with_race extended_tests='require[.](Is)?Extended[(]'
-	local step_timeout=60m # three packages share the cores, and one alone takes 20 minutes
 	tests=$(tests_with "$extended_tests" $(list ./... | except "${web_packages[@]}" "${vm_packages[@]}" "${call_packages[@]}")) || exit
 	web_tests=$(tests_with "$extended_tests" "${web_packages[@]}") || exit
 	with_race=$(concurrent_packages | except $(race_packages) "${seeded_packages[@]}") || exit

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -21,6 +22,12 @@ import (
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 const source = "../../../client/ts"
+
+// commandTimeout only ends a command that hangs. The largest suite takes over six minutes on a slow and busy machine.
+const commandTimeout = 20 * time.Minute
+
+// passedTest matches the line that Node.js prints for a test that has passed.
+var passedTest = regexp.MustCompile(`(?m)^ *✔ .*\n`)
 
 // The modules that are checked in are those that the compiler makes of the source, and they
 // hold against a cluster of which the tests kill nodes.
@@ -74,7 +81,7 @@ func copyTree(t *testing.T, from, to string) {
 
 func run(t *testing.T, dir string, env []string, name string, args ...string) (string, error) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 4*clustertest.Patience)
+	ctx, cancel := context.WithTimeout(t.Context(), commandTimeout)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, name, args...)
 	cmd.Dir, cmd.Env, cmd.WaitDelay = dir, append(os.Environ(), env...), time.Second
@@ -144,9 +151,10 @@ func againstNodes(t *testing.T, dir string) {
 	}
 	for _, script := range scripts {
 		out, err := run(t, dir, env, "npm", "run", script)
-		t.Log(out)
 		if err != nil {
-			t.Error(err)
+			t.Errorf("npm run %s: %v\n%s", script, err, passedTest.ReplaceAllString(out, ""))
+			continue
 		}
+		t.Log(out)
 	}
 }
