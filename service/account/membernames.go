@@ -21,7 +21,7 @@ const (
 	namesLife = 30 * time.Second
 	namesMax  = 1 << 16
 
-	namesAtOnce = 4000 // keeps a request to one node within its size limit, even with the longest IDs
+	namesAtOnce = 1000 // keeps a request to one node within its limits on size and parts, even with the longest IDs and the most Raft groups
 )
 
 func (s *Directory) fillNames(ctx context.Context, members []Member) error {
@@ -55,29 +55,22 @@ func (s *Directory) fillNames(ctx context.Context, members []Member) error {
 	return nil
 }
 
-// readNames returns the results of [Directory.Profiles] and [Directory.Standings] in one round trip.
+// readNames is like [Directory.readPeople] for any number of users.
 func (s *Directory) readNames(ctx context.Context, users []chat.UserID) (map[chat.UserID][]byte, map[chat.UserID]user.PublicStatus, error) {
-	group, ctx := contain.WithContext(ctx)
-	profiles, standings := readInChunks(ctx, group, users, s.Profiles), readInChunks(ctx, group, users, s.Standings)
-	return profiles, standings, group.Wait()
-}
-
-// readInChunks starts concurrent reads for the users. The result is complete when the group has finished.
-func readInChunks[V any](
-	ctx context.Context, group *contain.Group, users []chat.UserID, read func(context.Context, []chat.UserID) (map[chat.UserID]V, error),
-) map[chat.UserID]V {
 	var mu sync.Mutex
-	all := make(map[chat.UserID]V)
+	profiles, standings := make(map[chat.UserID][]byte), make(map[chat.UserID]user.PublicStatus)
+	group, ctx := contain.WithContext(ctx)
 	for chunk := range slices.Chunk(users, namesAtOnce) {
 		group.Go(func() error {
-			some, err := read(ctx, chunk)
+			someProfiles, someStandings, err := s.readPeople(ctx, chunk)
 			mu.Lock()
 			defer mu.Unlock()
-			maps.Copy(all, some)
+			maps.Copy(profiles, someProfiles)
+			maps.Copy(standings, someStandings)
 			return err
 		})
 	}
-	return all
+	return profiles, standings, group.Wait()
 }
 
 // nameCache caches display names for up to namesLife. The zero value is ready to use.
