@@ -99,7 +99,7 @@ public class LiveView<out T : LiveItem> internal constructor(
 
     /** Lasts as long as the session. After a rejection it only shows the outbox, so that the user can still see and discard what they wrote. */
     private suspend fun follow(owner: Session) {
-        val observer = OutboxObserver { messages, acknowledged -> update { echoes.update(messages, acknowledged) } }
+        val observer = OutboxObserver(address.conv) { messages, acknowledged -> update { echoes.update(messages, acknowledged) } }
         try {
             owner.cache.load(address)?.let { update { apply(it) } }
             owner.outbox.observe(observer)

@@ -46,10 +46,8 @@ public class Delivery internal constructor(
     public suspend fun await(): Ack = if (result.isCompleted) result.await() else session.perform { result.await() }
 }
 
-/** Learns of each change at once, so that a view misses no acknowledgement. It must not block. */
-internal fun interface OutboxObserver {
-    fun changed(messages: List<UnsentMessage>, acknowledged: UnsentMessage?)
-}
+/** Learns of each change in [conv] at once, so that a view misses no acknowledgement. It must not block. */
+internal class OutboxObserver(val conv: String?, val changed: (messages: List<UnsentMessage>, acknowledged: UnsentMessage?) -> Unit)
 
 /** Sends each conversation's messages one at a time. Every message has its own key in the store, so a damaged one affects no other. */
 internal class Outbox(private val session: Session, private val folder: Folder) {
@@ -72,7 +70,7 @@ internal class Outbox(private val session: Session, private val folder: Folder) 
     suspend fun restore() = lock.withLock {
         val stored = folder.keys().mapNotNull { key -> folder.read(key)?.let { decodeOrNull(Entry.serializer(), it) ?: unreadable(key) } }
         entries += stored.sortedBy { it.order }
-        publish()
+        messages.value = entries.map { it.unsent }
         entries.filter { it.unsent.error == null }.forEach { startSending(it.unsent.conv) }
     }
 
@@ -91,7 +89,7 @@ internal class Outbox(private val session: Session, private val folder: Folder) 
         val entry = rejected(id) ?: return@change
         folder.delete(entry.key)
         entries -= entry
-        publish()
+        publish(entry.unsent.conv)
     }
 
     suspend fun observe(observer: OutboxObserver) = lock.withLock {
@@ -119,16 +117,16 @@ internal class Outbox(private val session: Session, private val folder: Folder) 
         save(entry)
         entries.removeAll { it.key == key }
         entries += entry
-        publish()
+        publish(conv)
         startSending(conv)
         return Delivery(entry.unsent.id, session, entry.result)
     }
 
     private suspend fun save(entry: Entry) = folder.write(entry.key, ChatJson.encodeToString(Entry.serializer(), entry))
 
-    private fun publish(acknowledged: UnsentMessage? = null) {
+    private fun publish(conv: String, acknowledged: UnsentMessage? = null) {
         messages.value = entries.map { it.unsent }
-        observers.forEach { it.changed(messages.value, acknowledged) }
+        observers.filter { it.conv == conv }.forEach { it.changed(messages.value, acknowledged) }
     }
 
     private fun startSending(conv: String) {
@@ -163,7 +161,7 @@ internal class Outbox(private val session: Session, private val folder: Folder) 
     private suspend fun acknowledge(entry: Entry, ack: Ack) = change {
         folder.delete(entry.key)
         entries -= entry
-        publish(entry.unsent.copy(ack = ack))
+        publish(entry.unsent.conv, entry.unsent.copy(ack = ack))
         entry.result.complete(ack)
     }
 
@@ -171,7 +169,7 @@ internal class Outbox(private val session: Session, private val folder: Folder) 
         val failed = Entry(entry.key, entry.order, entry.unsent.copy(error = rejection.problem))
         save(failed)
         entries[entries.indexOf(entry)] = failed
-        publish()
+        publish(entry.unsent.conv)
         entry.result.completeExceptionally(rejection)
     }
 }

@@ -25,6 +25,19 @@ class OutboxTest : NodeTest() {
     }
 
     @Test
+    fun `a message concerns only the views of its conversation`() = runTest {
+        val conv = client().group()
+        val transport = Transport(listOf(url), null)
+        val session = Session(ProvidedTokens(user, randomId(), { token }, transport), Folder(MemoryStore()), transport, this)
+        val calls = mutableListOf<String?>()
+        for (observed in listOf(conv, "other", null)) session.outbox.observe(OutboxObserver(observed) { _, _ -> calls += observed })
+        calls.clear()
+        session.outbox.add(conv, NewMessage(text = "hello")).await()
+
+        assertEquals<List<String?>>(listOf(conv, conv), calls)
+    }
+
+    @Test
     fun `a stuck conversation does not block another`() = runTest {
         val chat = client()
         val (stuck, other) = List(2) { chat.group() }
