@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"github.com/chromedp/cdproto/emulation"
-	"github.com/chromedp/cdproto/input"
 	"github.com/chromedp/cdproto/performance"
 	"github.com/chromedp/chromedp"
 )
@@ -59,22 +58,28 @@ func TestTimesOnSlowDevice(t *testing.T) {
 		run[any](ann, `document.querySelector('.conv[href$="`+conv+`"]').click()`)
 		verified()
 	}
-	threadTime := func() float64 {
+	taskTime := func() float64 {
 		run[bool](ann, afterPaintJS)
-		return duration(ann, "ThreadTime")
+		return duration(ann, "TaskDuration") // the thread's time would include the throttle's busy waiting while the page is idle
 	}
 	costOf := func(action func()) float64 {
-		before := threadTime()
+		before := taskTime()
 		action()
-		return threadTime() - before
+		return taskTime() - before
 	}
 	show("orders")
 	command(ann, performance.Enable, performance.EnableParams{TimeDomain: "threadTicks"})
 	command(ann, emulation.SetCPUThrottlingRate, emulation.SetCPUThrottlingRateParams{Rate: 4})
 
 	run[any](ann, `document.querySelector(".composer textarea").focus()`)
-	logMedian(t, "a keystroke", 21, func() float64 {
-		return costOf(func() { writer{person: ann}.stroke(input.DispatchKeyEventParams{Key: "a", Code: "KeyA", Text: "a"}) })
+	logMedian(t, "a keystroke", 5, func() float64 {
+		const word = "delivery "
+		return costOf(func() {
+			for _, letter := range word {
+				writer{person: ann}.types(string(letter))
+				run[bool](ann, `new Promise((done) => setTimeout(done, 150, true))`) // the pace of typing on a phone
+			}
+		}) / float64(len(word))
 	})
 	var waits []float64
 	logMedian(t, "switching back", 5, func() float64 {
@@ -91,7 +96,7 @@ func TestTimesOnSlowDevice(t *testing.T) {
 			t.Fatal(err)
 		}
 		verified()
-		return threadTime() // each document counts from 0
+		return taskTime() // each document counts from 0
 	})
 	logMedian(t, "scrolling back", 1, func() float64 { return costOf(func() { run[bool](ann, scrollBackJS) }) })
 }
