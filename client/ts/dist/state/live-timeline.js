@@ -313,8 +313,10 @@ export class LiveTimeline extends Observable {
             entries: (entries) => this.#incoming.add(entries),
             skipped: (_, seq) => this.#incoming.add([{ type: "skip", seq }]),
             marks: (marks) => {
-                this.receipts = withReceipts(this.receipts, marks);
-                this.#update();
+                const before = this.receipts;
+                this.receipts = withReceipts(before, marks);
+                if (this.receipts !== before)
+                    this.#update();
             },
             ended: (error) => (error instanceof Rewound ? this.reload() : this.#fail(error)),
         });

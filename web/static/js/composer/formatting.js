@@ -1,4 +1,4 @@
-import { html, useLayoutEffect, useState } from "../ui/view.js";
+import { html, pure, useLayoutEffect, useState } from "../ui/view.js";
 import { replaceText } from "../../sdk/compose/textarea.js";
 import { catalog, t } from "../i18n/translate.js";
 import { keyName, letterOf } from "../shell/keyboard.js";
@@ -57,7 +57,7 @@ const keepFocus = (event) => event.preventDefault();
  * narrow composer, they are behind a toggle.
  * @param {{box: {current: HTMLTextAreaElement}}} props
  */
-export function Formatting({ box }) {
+export const Formatting = pure(({ box }) => {
   const [active, setActive] = useState(0);
   const [open, setOpen] = useState(false);
   useLayoutEffect(() => {
@@ -82,4 +82,4 @@ export function Formatting({ box }) {
   return html`<${IconButton} class="tool format-toggle" icon=${toggleIcon} label=${t("composer.formatting")} aria-pressed=${open}
       onMouseDown=${keepFocus} onClick=${() => setOpen(!open)} />
     <div class="formats" role="toolbar" aria-label=${t("composer.formatting")} onMouseDown=${keepFocus} onKeyDown=${move}>${formats.map(button)}</div>`;
-}
+});

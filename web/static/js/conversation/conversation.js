@@ -98,6 +98,7 @@ function Foot({ model, room, opened, at, onFailure }) {
   const { draft } = room;
   const title = model.title(room);
   const box = useRef();
+  useChanges(draft);
   if (room.row.blocked || (opened && !room.mayPost)) return html`<${ClosedNotice} model=${model} room=${room} onFailure=${onFailure} />`;
   const send = (message) => {
     room.send({ ...message, target: draft.reply?.seq });

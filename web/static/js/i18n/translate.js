@@ -22,10 +22,17 @@ export let catalog = { language: "en", dir: "ltr", messages: {} };
 /** The locale for dates and numbers: the catalog's language, with the user's region if the browser names one. */
 export let locale = "en-GB";
 
+/** @type {Map<string, string>} the translations of messages without values */
+const constants = new Map();
+/** @type {Intl.PluralRules | undefined} */
+let pluralRules;
+
 /** @param {Catalog} next @param {string} nextLocale */
 export function setCatalog(next, nextLocale) {
   catalog = next;
   locale = nextLocale;
+  constants.clear();
+  pluralRules = undefined;
 }
 
 /** Returns the key of a message in a compiled catalog. locales.Key is the same function in Go. @param {string} message */
@@ -38,7 +45,7 @@ export function keyOf(message) {
 /** @param {string} message @param {number} count @returns {string} */
 function select(message, count) {
   const translated = catalog.messages[keyOf(message)];
-  if (typeof translated === "object") return translated[new Intl.PluralRules(catalog.language).select(count)] ?? translated.other;
+  if (typeof translated === "object") return translated[(pluralRules ??= new Intl.PluralRules(catalog.language)).select(count)] ?? translated.other;
   const [one, other] = message.split("|");
   return translated ?? ((count !== 1 && other) || one);
 }
@@ -64,8 +71,15 @@ const expand = (text, values) =>
  */
 export const rich = (message, values = {}) => expand(select(message, values.count), values);
 
-/** Translates a message into a string. @param {string} message @param {Values} values */
-export const t = (message, values = {}) => expand(select(message, values.count), values).join("");
+/** @param {string} message @param {Values} values */
+const toText = (message, values) => expand(select(message, values.count), values).join("");
+
+/** Translates a message into a string. @type {(message: string, values?: Values) => string} */
+export const t = (message, values) => {
+  if (values) return toText(message, values);
+  if (!constants.has(message)) constants.set(message, toText(message, {}));
+  return constants.get(message) ?? "";
+};
 
 /**
  * Returns a function like `rich` for all messages of a section, whose IDs the SDK chooses at run time.

@@ -49,9 +49,10 @@ export function useMessages({ model, room, log = room.log, draft, jump, openThre
   const amend = (change) => new Set([log, room.log]).forEach((shown) => shown.amend(change));
   const targetOf = ({ seq }) => ({ conv: room.id, seq, amend: room.ended ? amend : undefined });
   const find = (seq) => (quoted ? (quoted.find((entry) => entry.seq === seq) ?? { seq }) : room.quoted(seq));
+  const settings = useMemo(() => JSON.stringify({ ...room.info, head: 0, msg_no: 0, time: 0, root: "" }), [room.info]); // without what each entry changes
   const common = useMemo(
     () => ({ ...shared({ model, room, draft, setFailure, setDialog: onDialog ?? setDialog, leave, targetOf }), find, jump, openThread, thread }),
-    [room, draft, quoted, people.version, groups.all, room.info, room.writable, room.mayPost, room.row.blocked],
+    [room, draft, quoted, people.version, groups.all, settings, room.writable, room.mayPost, room.row.blocked],
   );
   const made = useRef(new WeakMap());
   const arrange = (entries, pending) => {
@@ -78,7 +79,7 @@ export function useMessages({ model, room, log = room.log, draft, jump, openThre
   };
   const version = useMemo(
     () => ({}),
-    [common, firstNew, status.now, room.receipts, room.info?.policy, room.quotes.all, room.draftedThreads.join(), messageLayout()],
+    [common, firstNew, status.now, room.receipts, room.quotes.all, room.draftedThreads.join(), messageLayout()],
   );
   const over = [
     failure &&

@@ -69,12 +69,16 @@ function ThreadRow({ model, thread, open, selected, onChange }) {
  * A reply that the user has begun. Its thread may have no replies yet, or be one that they do not follow.
  * @param {Pick<PageProps, "open" | "selected"> & {model: Model, room: Room, root: number, item: string}} props
  */
-const DraftRow = ({ model, room, root, item, open, selected }) => html`<li data-item=${item}>
-  <button class="summary" aria-current=${item === selected || null} onClick=${() => open(addressOf(room.id, "thread", root), item)}>
-  <span class="line1"><b class="cut" dir="auto" translate="no">${model.title(room)}</b></span>
-  <span class="cut" dir="auto">${rich("list.draftPreview", {
-    text: [plainLine(room.threadDraft(root).text, "text/markdown")], label: (label) => html`<bdi class="draft">${label}</bdi>`,
-  })}</span></button></li>`;
+function DraftRow({ model, room, root, item, open, selected }) {
+  const draft = room.threadDraft(root);
+  useChanges(draft);
+  return html`<li data-item=${item}>
+    <button class="summary" aria-current=${item === selected || null} onClick=${() => open(addressOf(room.id, "thread", root), item)}>
+    <span class="line1"><b class="cut" dir="auto" translate="no">${model.title(room)}</b></span>
+    <span class="cut" dir="auto">${rich("list.draftPreview", {
+      text: [plainLine(draft.text, "text/markdown")], label: (label) => html`<bdi class="draft">${label}</bdi>`,
+    })}</span></button></li>`;
+}
 
 /** @param {PageProps} props */
 export function ThreadsPage({ model, place, go, open, selected }) {

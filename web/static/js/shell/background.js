@@ -21,10 +21,11 @@ const tickEvery = 1000; // ms; a timer set for midnight would be late after the 
  * @param {import("../state/model.js").Model} model
  */
 function watchClock(model) {
-  let rendered = "";
+  const stateAt = (/** @type {number} */ time, expiredMutes = 0) => `${day(time)} ${new Date().getTimezoneOffset()} ${expiredMutes}`;
+  let rendered = stateAt(performance.timeOrigin);
   const timer = setInterval(() => {
     const expiredMutes = [...model.rooms.values()].filter((room) => room.row.muted_until && !room.muted).length;
-    const current = `${day(Date.now())} ${new Date().getTimezoneOffset()} ${expiredMutes}`;
+    const current = stateAt(Date.now(), expiredMutes);
     if (current !== rendered) model.people.redraw();
     rendered = current;
   }, tickEvery);

@@ -111,7 +111,7 @@ export class Model extends Observable {
   // open is the conversation that is shown first, if any.
   async start(open) {
     this.#deaf = onTabMessage(({ user, left }) => user === this.me && left && this.left());
-    this.#stopDrafts = draftsOf(this.client).subscribe(() => (this.open ? this.open.changed() : super.changed()));
+    this.#stopDrafts = this.#followDrafts();
     const { client, cache } = this;
     const briefly = (reading) => withTimeout(reading, storageWithin, "the storage").catch(() => {});
     await briefly(this.storage.get("feed").then((old) => old && import("./old-cache.js").then(({ migrateCache }) => migrateCache(this.storage))));
@@ -127,6 +127,19 @@ export class Model extends Observable {
     });
     if (open && this.room(open).private) client.sealed().catch(() => {}); // beside the connection; the first read tells of a failure
     await briefly(Promise.allSettled([started, listed, loadLayout(this), draftsOf(client).load(), this.people.load(), open && this.room(open).restore()]));
+  }
+
+  /** Announces that a draft has begun or ended. The views that show its content follow it themselves, so that typing renders only them. */
+  #followDrafts() {
+    const drafts = draftsOf(this.client);
+    let before = "";
+    return drafts.subscribe(() => {
+      const now = [drafts.keys(), this.open?.draftedThreads].join();
+      if (now === before) return;
+      before = now;
+      if (this.open) this.open.changed();
+      else super.changed();
+    });
   }
 
   #caughtUp() {

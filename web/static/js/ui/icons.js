@@ -1,4 +1,4 @@
-import { html } from "./view.js";
+import { html, pure } from "./view.js";
 
 // 20 × 20, drawn with a stroke of 1.6. extra-icons.js adds those that the first load does without.
 export const paths = {
@@ -29,6 +29,6 @@ export const paths = {
 const directional = /^(back|panel|reply|forward|thread|exit|list|sound|channel)$/;
 
 // `name` is a key of `paths`, or the path itself. `flip` mirrors the icon in right-to-left layouts.
-export const Icon = ({ name, s, label, flip = directional.test(name) }) =>
+export const Icon = pure(({ name, s, label, flip = directional.test(name) }) =>
   html`<svg class="ic${s ? " s" : ""}${flip ? " flip" : ""}" viewBox="0 0 20 20" role=${label && "img"} aria-label=${label} aria-hidden=${!label}>
-    <path d=${paths[name] ?? name} /></svg>`;
+    <path d=${paths[name] ?? name} /></svg>`);

@@ -31,8 +31,17 @@ function fetchStyles() {
   return styles;
 }
 
+/** @type {Promise<unknown> | null} */
+let shared = null;
+
 /** Downloads the styles, icons and error messages that lazily loaded components rely on. */
-export const loadShared = () => Promise.all([fetchStyles(), import("./extra-icons.js"), import("../i18n/error-messages.js")]);
+export function loadShared() {
+  shared ??= Promise.all([fetchStyles(), import("./extra-icons.js"), import("../i18n/error-messages.js")]).catch((error) => {
+    shared = null; // the next use asks again
+    throw error;
+  });
+  return shared;
+}
 
 /** @param {Preload} when */
 const preload = (when) => Promise.allSettled(loaders[when].map((load) => load()));
