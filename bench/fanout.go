@@ -17,6 +17,7 @@ import (
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/testkit/launch"
+	"github.com/chatnode/chatnode/internal/tuning/gcpace"
 )
 
 // Fanout sends to one conversation at a fixed rate and measures, at each of
@@ -230,6 +231,7 @@ func (w Fanout) point(ctx context.Context, r *Run, n int) error {
 func (w Fanout) measure(
 	ctx context.Context, r *Run, sender *client.Client, conv chat.ConvID, a *deliveries, n int, res *Result,
 ) (sent int64, used launch.Usage, err error) {
+	defer gcpace.Postpone()()
 	offset := time.Since(a.begin)
 	a.from.Store(int64(offset + w.Warmup))
 	sent, before := w.send(ctx, r, sender, conv, a.begin, offset)

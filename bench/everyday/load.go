@@ -13,6 +13,7 @@ import (
 
 	"github.com/chatnode/chatnode/bench"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/tuning/gcpace"
 )
 
 const (
@@ -136,6 +137,7 @@ func (l *load) drain(ctx context.Context, limit time.Duration) {
 // measure runs the load at one rate, and fills in the result.
 func (l *load) measure(ctx context.Context, sys system, rate float64, res *bench.Result) error {
 	defer context.AfterFunc(ctx, l.close)()
+	defer gcpace.Postpone()()
 	start := l.now()
 	w := newWindow(start+l.Warmup, start+l.Warmup+l.Duration)
 	l.window.Store(w)
