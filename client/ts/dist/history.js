@@ -185,7 +185,7 @@ export class History {
         const size = Math.max(least, known?.size ?? 0);
         if (proven?.size === size && proven.root() === known?.root)
             return proven;
-        const level = known && !proven ? "leader" : "stale"; // only the leader can tell that a stored root has survived the time without a connection
+        const level = known && !proven ? "leader" : "stale"; // only the leader knows whether a stored root has survived the time without a connection
         const read = async () => (await source.history(conv, { after: size - 1, limit: 1, level })).entries[0];
         try {
             const [last, { root, path }, growth] = await Promise.all([

@@ -76,7 +76,7 @@ export class History {
     private readonly changed: (() => void) | undefined,
     private readonly left: () => void,
     private readonly delivered?: () => number, // the subscriptions deliver only later entries
-    private readonly proven = new Map<string, Tree>(), // the trees that the server has proven on the current connection, by conversation
+    private readonly proven = new Map<string, Tree>(), // by conversation: the tree that was proven on the current connection, with the entries delivered since
   ) {}
 
   /** The root of all entries that have been verified. */
@@ -193,7 +193,7 @@ export class History {
     const proven = this.proven.get(conv);
     const size = Math.max(least, known?.size ?? 0);
     if (proven?.size === size && proven.root() === known?.root) return proven;
-    const level = known && !proven ? "leader" : "stale"; // only the leader can tell that a stored root has survived the time without a connection
+    const level = known && !proven ? "leader" : "stale"; // only the leader knows whether a stored root has survived the time without a connection
     const read = async () => (await source.history(conv, { after: size - 1, limit: 1, level })).entries[0];
     try {
       const [last, { root, path }, growth] = await Promise.all([

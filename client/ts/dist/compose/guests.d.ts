@@ -3,6 +3,6 @@ import type { Draft } from "./draft.js";
 /**
  * Reports whether a conversation has guests, first from the cache and then from the server. Returns a function that stops it. Start it again
  * when the members change. Nothing announces that a member has become a guest, so it also asks now and then while the user types in `draft`.
- * `members` comes from `changesOf`, and allows reusing a recent answer. While it is null, the caller is loading the members and will start again.
+ * `members` comes from `membersVersionOf`. Unless it is 0, it allows reusing a recent answer.
  */
-export declare function watchGuests(client: Client, conv: string, report: (present: boolean) => void, draft?: Draft, members?: number | null): () => void;
+export declare function watchGuests(client: Client, conv: string, report: (present: boolean) => void, draft?: Draft, members?: number): () => void;

@@ -32,9 +32,9 @@ const answersOf = /* @__PURE__ */ perClient(() => new Map());
 /**
  * Reports whether a conversation has guests, first from the cache and then from the server. Returns a function that stops it. Start it again
  * when the members change. Nothing announces that a member has become a guest, so it also asks now and then while the user types in `draft`.
- * `members` comes from `changesOf`, and allows reusing a recent answer. While it is null, the caller is loading the members and will start again.
+ * `members` comes from `membersVersionOf`. Unless it is 0, it allows reusing a recent answer.
  */
-export function watchGuests(client, conv, report, draft, members) {
+export function watchGuests(client, conv, report, draft, members = 0) {
     const [cache, key] = [caches.get(client), `guests/${conv}`];
     let [askedAt, answered, stopped] = [0, false, false];
     let failures = 0;
@@ -66,8 +66,7 @@ export function watchGuests(client, conv, report, draft, members) {
     }
     else {
         void cache?.get(key).then((present) => present && !answered && !stopped && report(true));
-        if (members !== null)
-            ask();
+        ask();
     }
     const stops = [onConnected(client, ask), draft?.typed.listen(() => Date.now() - askedAt > trustFor && ask())];
     return () => {

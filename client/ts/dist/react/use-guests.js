@@ -1,7 +1,7 @@
 "use client";
 import { useEffect, useState } from "react";
 import { watchGuests } from "../compose/guests.js";
-import { changesOf, isCrowded } from "../state/membership.js";
+import { membersVersionOf } from "../state/membership.js";
 import { useChat, usePerson } from "./provider.js";
 import { useFormat } from "./settings.js";
 import {} from "./use-timeline.js";
@@ -9,10 +9,9 @@ import {} from "./use-timeline.js";
 export function useGuests(draft, timeline) {
     const chat = useChat();
     const [withGuests, setWithGuests] = useState();
-    const changes = timeline.info && changesOf(timeline.info);
-    const members = isCrowded(timeline) || changes; // in a crowded channel, a join must not cause a request from every member
+    const members = membersVersionOf(timeline);
     const report = (present) => setWithGuests(present ? draft : undefined);
-    useEffect(() => watchGuests(chat, draft.conv, report, draft, changes), [chat, draft, members]);
+    useEffect(() => watchGuests(chat, draft.conv, report, draft, members), [chat, draft, members]);
     return withGuests === draft;
 }
 /** Returns the label "Bot" or "Guest", or "" for anyone else. */

@@ -27,7 +27,8 @@ export class InfoReader {
         const { timeline } = this;
         const { info, row, log } = timeline;
         const unchanged = row.head >= log.high && changesOf(row) === this.#changes;
-        if (opening && info && unchanged)
+        const isCurrent = info && unchanged && !info.restricted_until; // a restriction ends without an entry
+        if (opening && isCurrent)
             return this.take(info);
         if (opening)
             this.#due = timeline.log.high;

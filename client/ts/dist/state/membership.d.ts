@@ -13,6 +13,11 @@ export declare const changesOf: ({ head, msg_no }: {
 }) => number;
 /** Returns whether a conversation is known to have more members than `info` lists. */
 export declare const isCrowded: (conversation: Counted) => boolean;
+/**
+ * Returns a number that changes whenever the members may have changed, or 0 if the client would not notice that. The row counts too, because
+ * the info of a closed conversation is not updated.
+ */
+export declare function membersVersionOf(conversation: Counted): number;
 export declare const isJoinOrLeave: ({ type }: Entry) => boolean;
 /** Returns whether an entry adds or removes members, or changes their roles. */
 export declare const isMembership: (entry: Entry) => boolean;

@@ -9,6 +9,16 @@ export const sizeOf = ({ info, row }) => info && info.head >= (row?.head ?? 0) ?
 export const changesOf = ({ head, msg_no }) => head - msg_no;
 /** Returns whether a conversation is known to have more members than `info` lists. */
 export const isCrowded = (conversation) => sizeOf(conversation) > listedMax;
+/**
+ * Returns a number that changes whenever the members may have changed, or 0 if the client would not notice that. The row counts too, because
+ * the info of a closed conversation is not updated.
+ */
+export function membersVersionOf(conversation) {
+    const { info, row } = conversation;
+    if (isCrowded(conversation))
+        return 0; // a join must not cause a request from every member
+    return Math.max(info ? changesOf(info) : 0, row?.head ? changesOf({ head: row.head, msg_no: row.msg_no ?? 0 }) : 0);
+}
 export const isJoinOrLeave = ({ type }) => type === "member_added" || type === "member_removed";
 /** Returns whether an entry adds or removes members, or changes their roles. */
 export const isMembership = (entry) => isJoinOrLeave(entry) || entry.type === "role_changed";

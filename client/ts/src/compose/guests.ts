@@ -34,14 +34,14 @@ function askOnce(client: Client, conv: string): Promise<boolean> {
 }
 
 /** The latest answer for each conversation, with its time and the members that it applies to. */
-const answersOf = /* @__PURE__ */ perClient(() => new Map<string, { present: boolean; askedAt: number; members?: number | null }>());
+const answersOf = /* @__PURE__ */ perClient(() => new Map<string, { present: boolean; askedAt: number; members: number }>());
 
 /**
  * Reports whether a conversation has guests, first from the cache and then from the server. Returns a function that stops it. Start it again
  * when the members change. Nothing announces that a member has become a guest, so it also asks now and then while the user types in `draft`.
- * `members` comes from `changesOf`, and allows reusing a recent answer. While it is null, the caller is loading the members and will start again.
+ * `members` comes from `membersVersionOf`. Unless it is 0, it allows reusing a recent answer.
  */
-export function watchGuests(client: Client, conv: string, report: (present: boolean) => void, draft?: Draft, members?: number | null): () => void {
+export function watchGuests(client: Client, conv: string, report: (present: boolean) => void, draft?: Draft, members = 0): () => void {
   const [cache, key] = [caches.get(client), `guests/${conv}`];
   let [askedAt, answered, stopped] = [0, false, false];
   let failures = 0;
@@ -69,7 +69,7 @@ export function watchGuests(client: Client, conv: string, report: (present: bool
     report(last.present);
   } else {
     void cache?.get(key).then((present) => present && !answered && !stopped && report(true));
-    if (members !== null) ask();
+    ask();
   }
   const stops = [onConnected(client, ask), draft?.typed.listen(() => Date.now() - askedAt > trustFor && ask())];
   return () => {

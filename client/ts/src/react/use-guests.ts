@@ -2,7 +2,7 @@
 import { useEffect, useState } from "react";
 import type { Draft } from "../compose/draft.js";
 import { watchGuests } from "../compose/guests.js";
-import { changesOf, isCrowded } from "../state/membership.js";
+import { membersVersionOf } from "../state/membership.js";
 import { useChat, usePerson } from "./provider.js";
 import { useFormat } from "./settings.js";
 import { type TimelineView } from "./use-timeline.js";
@@ -11,10 +11,9 @@ import { type TimelineView } from "./use-timeline.js";
 export function useGuests(draft: Draft, timeline: TimelineView): boolean {
   const chat = useChat();
   const [withGuests, setWithGuests] = useState<Draft>();
-  const changes = timeline.info && changesOf(timeline.info);
-  const members = isCrowded(timeline) || changes; // in a crowded channel, a join must not cause a request from every member
+  const members = membersVersionOf(timeline);
   const report = (present: boolean) => setWithGuests(present ? draft : undefined);
-  useEffect(() => watchGuests(chat, draft.conv, report, draft, changes), [chat, draft, members]);
+  useEffect(() => watchGuests(chat, draft.conv, report, draft, members), [chat, draft, members]);
   return withGuests === draft;
 }
 

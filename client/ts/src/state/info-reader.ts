@@ -34,7 +34,8 @@ export class InfoReader {
     const { timeline } = this;
     const { info, row, log } = timeline;
     const unchanged = row.head >= log.high && changesOf(row) === this.#changes;
-    if (opening && info && unchanged) return this.take(info);
+    const isCurrent = info && unchanged && !info.restricted_until; // a restriction ends without an entry
+    if (opening && isCurrent) return this.take(info);
     if (opening) this.#due = timeline.log.high;
     const again = ({ code }: ChatError) => code === "timeout" && timeline.opened && timeline.client.state.phase === "online" && void this.load();
     await this.#read(opening).catch(again);

@@ -22,6 +22,16 @@ export const changesOf = ({ head, msg_no }: { head: number; msg_no: number }): n
 /** Returns whether a conversation is known to have more members than `info` lists. */
 export const isCrowded = (conversation: Counted): boolean => sizeOf(conversation) > listedMax;
 
+/**
+ * Returns a number that changes whenever the members may have changed, or 0 if the client would not notice that. The row counts too, because
+ * the info of a closed conversation is not updated.
+ */
+export function membersVersionOf(conversation: Counted): number {
+  const { info, row } = conversation;
+  if (isCrowded(conversation)) return 0; // a join must not cause a request from every member
+  return Math.max(info ? changesOf(info) : 0, row?.head ? changesOf({ head: row.head, msg_no: row.msg_no ?? 0 }) : 0);
+}
+
 export const isJoinOrLeave = ({ type }: Entry): boolean => type === "member_added" || type === "member_removed";
 
 /** Returns whether an entry adds or removes members, or changes their roles. */

@@ -1,6 +1,6 @@
 import { html, useEffect, useState } from "../ui/view.js";
 import { watchGuests } from "../../sdk/compose/guests.js";
-import { changesOf } from "../../sdk/state/membership.js";
+import { membersVersionOf } from "../../sdk/state/membership.js";
 import { t } from "../i18n/translate.js";
 import { useChanges } from "../lib/observable.js";
 import { Icon } from "../ui/icons.js";
@@ -12,13 +12,13 @@ import { Icon } from "../ui/icons.js";
  */
 export function GuestNotice({ model, room, draft = room.draft, named }) {
   const { people } = model;
-  useChanges(people, room);
+  useChanges(people, room, room.rowChanges);
   const [withGuests, setWithGuests] = useState(""); // a conversation's ID
-  const members = room.info ? changesOf(room.info) : room.opened ? null : undefined;
+  const members = membersVersionOf(room);
   useEffect(() => {
     if (room.direct) return people.doubt(room.other);
     if (!room.ended) return watchGuests(model.client, room.id, (some) => setWithGuests(some ? room.id : ""), draft, members);
-  }, [room, room.crowded ? !!room.info : members]); // in a crowded channel, a join must not cause a request from every member
+  }, [room, members]);
   if (room.asGuest || (room.direct ? !people.need(room.other)?.guest : withGuests !== room.id)) return null;
   const ofGroup = named ? t("conversation.hasGuestsNamed", { title: model.title(room) }) : t("conversation.hasGuests");
   return html`<p class="guest-notice soft" role="status"><${Icon} name="user" s />

@@ -134,7 +134,7 @@ export class Model extends Observable {
     const drafts = draftsOf(this.client);
     let before = "";
     return drafts.subscribe(() => {
-      const now = [drafts.keys(), this.open?.draftedThreads].join();
+      const now = [drafts.keys(), [...this.rooms.values()].flatMap((room) => room.draftedThreads)].join();
       if (now === before) return;
       before = now;
       if (this.open) this.open.changed();
