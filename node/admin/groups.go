@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"time"
 
 	"github.com/chatnode/chatnode/api"
 	"github.com/chatnode/chatnode/auth"
@@ -248,9 +249,6 @@ func (a *admin) moveSlots(ctx context.Context, c *groupsChange) ([]fsm.Command, 
 	case cmd.From == c.To:
 		return refuse(chat.Conflict, "slot %d is already in Raft group %d", first, c.To)
 	}
-	v := viewOf(c.m, a.ask(ctx, c.m))
-	w := placement.Weigh(v)
-	var bytes int64
 	for s := first; s < first+shard.Slot(count); s++ {
 		if _, reserved := c.m.Balance.GroupFor(s); reserved {
 			return refuse(chat.Conflict, "slot %d has a dedicated Raft group: run chatnode groups release first", s)
@@ -259,11 +257,32 @@ func (a *admin) moveSlots(ctx context.Context, c *groupsChange) ([]fsm.Command, 
 			return refuse(chat.Conflict, "all slots of a move must be in the same Raft group, but slots %d and %d are not", s, first)
 		}
 		cmd.Slots.Add(s)
-		bytes += w.Bytes(s)
 	}
-	if why := placement.Obstacle(v, a.rules(), cmd.From, c.To, bytes); why != "" {
+	if why := a.lastingObstacle(ctx, c.m, &cmd); why != "" {
 		return refuse(chat.Busy, "cannot start a slot move while %s", why)
 	}
 	c.group = c.To
 	return []fsm.Command{cmd}, nil
+}
+
+// A healthy cluster has brief obstacles to a slot move, for example while it balances its leaders.
+const (
+	obstacleWait = 3 * time.Second
+	obstaclePoll = 250 * time.Millisecond
+)
+
+// lastingObstacle returns the reason why a move cannot start, unless that ends within obstacleWait.
+func (a *admin) lastingObstacle(ctx context.Context, m *shard.Map, move *meta.BeginMove) string {
+	for start := time.Now(); ; {
+		v := viewOf(m, a.ask(ctx, m))
+		weights := placement.Weigh(v)
+		var bytes int64
+		for s := range move.Slots.All() {
+			bytes += weights.Bytes(s)
+		}
+		why := placement.Obstacle(v, a.rules(), move.From, move.To, bytes)
+		if why == "" || time.Since(start) >= obstacleWait || !mono.Sleep(ctx, obstaclePoll) {
+			return why
+		}
+	}
 }

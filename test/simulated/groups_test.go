@@ -4,8 +4,10 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/chatnode/chatnode/node/admin"
+	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/test/sim"
 )
 
@@ -64,5 +66,21 @@ func TestGroupsAreAddedAndReserved(t *testing.T) {
 		if !slices.Contains(actions, "groups/add count=1") || !slices.Contains(actions, "groups/isolate slot=7") {
 			t.Errorf("the audit log has %q", actions)
 		}
+	})
+}
+
+func TestMoveWaitsForABriefObstacle(t *testing.T) {
+	simulate(t, sim.Config{Nodes: 3, Groups: 2}, func(t *testing.T, c *cluster) {
+		move := func() error {
+			body := object{"slot": 0, "to": 3 - shard.Spread(2)[0]}
+			return c.Call(c.ctx, "POST", "http://"+c.Nodes[0].Client()+admin.GroupsPath+"move", body, nil)
+		}
+		c.stop(c.Nodes[2])
+		check(t, contains(fmt.Sprint(move()), "cannot start a slot move while node n3 is unreachable"))
+		c.background(func() {
+			time.Sleep(time.Second)
+			c.start(c.Nodes[2])
+		})
+		check(t, move())
 	})
 }
