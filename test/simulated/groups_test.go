@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/node/admin"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/test/sim"
@@ -78,7 +79,7 @@ func TestMoveWaitsForABriefObstacle(t *testing.T) {
 		c.stop(c.Nodes[2])
 		check(t, contains(fmt.Sprint(move()), "cannot start a slot move while node n3 is unreachable"))
 		c.background(func() {
-			time.Sleep(time.Second)
+			mono.Sleep(c.ctx, time.Second)
 			c.start(c.Nodes[2])
 		})
 		check(t, move())
